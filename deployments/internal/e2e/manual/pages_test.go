@@ -198,11 +198,11 @@ func TestNamedFilesExist(t *testing.T) {
 
 var manualPage = regexp.MustCompile(`\b(docs/(?:[a-z-]+/)*(?:[a-z0-9-]+|README)\.md)(?:#([\w-]+))?`)
 
-// Comments, messages and samples name pages of the manual, and these are there.
+// Comments, messages, samples and absolute links name pages of the manual, and these are there.
 func TestPagesThatTheCodeNamesExist(t *testing.T) {
 	named := 0
 	for _, f := range repositoryFiles(t, ".go", ".yaml", ".py", ".conf", ".service", ".sh", ".tpl", ".proto", ".lua",
-		".ts", ".txt", ".txtar", ".json") {
+		".ts", ".txt", ".txtar", ".json", ".md") {
 		for _, m := range manualPage.FindAllStringSubmatch(f.text, -1) {
 			named++
 			if text, err := os.ReadFile("../" + m[1]); err != nil || m[2] != "" && !anchors(string(text))[m[2]] {
