@@ -43,6 +43,17 @@ func mustApply(t *testing.T, s *Store, at quota.Micros, a quota.Assignment) quot
 	return applied
 }
 
+func TestALeaseRefillsWhateverItsPeriod(t *testing.T) {
+	for _, seconds := range []uint64{1, 60, 3600, 86400} {
+		period := quota.Micros(seconds) * second
+		s := connected(t)
+		mustApply(t, s, start, assign(1, per(2*seconds, period, 100), 0))
+		if v := take(s, start+3*second, ask("k", 0, share)); v.Holding != OnLease || v.Level != quota.Whole(16) {
+			t.Errorf("per %v: have %+v, want the share's 10 tokens and 6 of the lease", period.Duration(), v)
+		}
+	}
+}
+
 func TestApplyGrowsAndShrinks(t *testing.T) {
 	s := connected(t)
 	take(s, start, ask("k", 4, share)) // 6 left

@@ -117,6 +117,7 @@ var capacityMutants = []Mutant{
 			Old:  "		b.Level, b.Unspent = rec.refill(b.Capacity, rec.Level, rec.At, at)\n",
 			New:  "		if b.Level, b.Unspent = rec.refill(b.Capacity, rec.Level, rec.At, at); b.Capacity.Rate.Per > quota.Second {\n			b.Level = min(b.Level, rec.Level)\n		}\n",
 		}},
+		Test: Test{"regional/bucket", "TestALeaseRefillsWhateverItsPeriod"},
 	}, {
 		Name:   "half-windows",
 		Breaks: "Fixed windows are half as long as the rule says.",

@@ -89,6 +89,7 @@ var invoiceMutants = []Mutant{{
 		Old:  "			p.Charged -= x.Refunded\n",
 		New:  "",
 	}},
+	Test: Test{"coordinator/core/budget", "TestStories"},
 }, {
 	Name:   "restore-marks-nothing",
 	Breaks: "V3: no period says that a restore has shortened it.",

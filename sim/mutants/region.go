@@ -18,6 +18,7 @@ var regionMutants = []Mutant{
 			Old:  "	case s.high >= s.region.Deadline:\n",
 			New:  "	case false:\n",
 		}},
+		Test: Test{"regional/bucket", "TestApplyRefuses"},
 	}, {
 		Name:   "apply-twice",
 		Breaks: "An assignment that arrives twice brings its credit twice.",
@@ -88,6 +89,7 @@ var regionMutants = []Mutant{
 			Old:  "share.Refill(0, b.Now-max(quota.MicrosOf(b.outage.Since()), usableFrom))",
 			New:  "share.Refill(share.Burst, b.Now-max(quota.MicrosOf(b.outage.Since()), usableFrom))",
 		}},
+		Test: Test{"regional/core/decider", "TestFallbackLocalStartsEmptyAndRefillsAtTheShare"},
 	}, {
 		Name:   "outage-begins-with-the-request",
 		Breaks: "The agent's own buckets refill from when the first unanswered request was sent, while the store still gave the same tokens to others.",

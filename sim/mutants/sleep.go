@@ -126,6 +126,7 @@ var sleepMutants = []Mutant{
 			Old:  "s.since, s.first, s.owns = now, false, now+s.wake",
 			New:  "s.since, s.first, s.owns = now, false, now",
 		}},
+		Test: Test{"regional/bucket", "TestALostStoreOwnsItsSharesLater"},
 	}, {
 		Name:   "wakes-full",
 		Breaks: "A share wakes with all its tokens, as if it had never slept.",
@@ -142,6 +143,7 @@ var sleepMutants = []Mutant{
 			Old:  "	return r.Woke\n",
 			New:  "	return min(r.Woke, rec.At)\n",
 		}},
+		Test: Test{"regional/bucket", "TestASleepingShareWakesEmpty"},
 	}, {
 		Name:   "sleep-expires",
 		Breaks: "The record of a sleeping share expires. A share without a record is awake.",

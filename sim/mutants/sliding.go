@@ -10,6 +10,7 @@ var slidingMutants = []Mutant{
 			Old:  "	return used\n",
 			New:  "	return min(used, 0)\n",
 		}},
+		Test: Test{"regional/bucket", "TestALeaseKeepsTheSlotsInUse"},
 	}, {
 		Name:   "confirmed-slots-are-free",
 		Breaks: "After a confirmation all slots that the region has lost are free, even those that are still in use.",
@@ -48,6 +49,7 @@ var slidingMutants = []Mutant{
 			Old:  "	lost := a.lost\n",
 			New:  "	lost := quota.Micros(0)\n",
 		}},
+		Test: Test{"regional/core/lease", "TestPlacesOfAMissingRecord"},
 	}, {
 		Name:   "shrunk-share-is-free",
 		Breaks: "When a standing share shrinks, its slots are in the pool at once, though they may be in use.",

@@ -163,3 +163,19 @@ descriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 9, quota: {
 		t.Errorf("it expires after %v, want at least %v", ask.Expires.Duration(), onFastClock.Duration())
 	}
 }
+
+// A token bucket refills only from the time at which usage is booked. If unbooked usage expired, a partitioned region
+// could spend its allowance again every day.
+func TestUnbookedUsageOfATokenBucketNeverExpires(t *testing.T) {
+	set, err := rules.Parse([]quota.Source{{Text: `
+domain: api
+descriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 9, quota: {algorithm: token_bucket}}}]`}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := &set.Rules()[0].Limits[0]
+	ask := accountOf(&question{limit: l}, nil).ask(&bucket.Ask{Cost: quota.Token}, bucket.OnStanding)
+	if ask.Expires != 0 {
+		t.Errorf("it expires after %v, want never", ask.Expires.Duration())
+	}
+}
