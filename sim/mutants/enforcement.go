@@ -60,6 +60,7 @@ var localFullMutants = []Mutant{{
 		Old:  "f.owed == 0 && f.keepUntil+quota.Second <= quota.MicrosOf(now)",
 		New:  "f.owed == 0",
 	}},
+	Test: Test{"regional/core/decider", "TestABucketOutlastsItsOutageUntilItHasRefilled"},
 }, {
 	Name:   "full-burst-for-each-agent",
 	Breaks: "Each agent begins with the burst of its whole region.",

@@ -25,6 +25,7 @@ var meterMutants = []Mutant{{
 		Old:  "= t.isFinalCost(b.item)",
 		New:  "= false",
 	}},
+	Test: Test{"regional/core/decider", "TestAFinalCostWithoutAnAnswerIsNeverBookedTwice"},
 }, {
 	Name:   "late-final-cost-is-refunded",
 	Breaks: "A final cost that Redis has answered late is refunded, although nothing has charged it again.",
@@ -33,6 +34,7 @@ var meterMutants = []Mutant{{
 		Old:  "toRefund[i] = 0\n",
 		New:  "toRefund[i] = net[i]\n",
 	}},
+	Test: Test{"regional/core/decider", "TestAFinalMeterCountsTheActualCostOnce"},
 }, {
 	Name:   "final-cost-has-no-ticket",
 	Breaks: "The cost that a settlement adds is lost with the data of Redis.",

@@ -46,7 +46,7 @@ var refundMutants = []Mutant{{
 		Old:  "Burst, used, balance)",
 		New:  "Burst, used, 2*balance)",
 	}},
-	Test: Test{"coordinator/core/budget", "TestRandomCompanies"},
+	Test: Test{"coordinator/core/budget", "TestStories"},
 }, {
 	Name:   "restore-drops-what-regions-hold",
 	Breaks: "V2: restored books answer a store that is ahead of them with a break, which drops its usage.",
@@ -76,6 +76,7 @@ var stallMutants = []Mutant{{
 		Old:  "	a.retryRefunds(t, e.Made)\n",
 		New:  "",
 	}},
+	Test: Test{"coordinator/core/budget", "TestARefundCancelsNoLaterChargeInAnyOrder"},
 }, {
 	Name:   "undo-without-its-time",
 	Breaks: "V8: the undo of a denied request does not name its charge, so it is lost if the period has ended meanwhile.",
@@ -92,4 +93,5 @@ var stallMutants = []Mutant{{
 		Old:  "	c.outbox.unacked = append(c.outbox.unacked, all...)\n",
 		New:  "",
 	}},
+	Test: Test{"coordinator/core/budget", "TestTheBooksKeepADeferredSettlementUntilAnAgentHasMadeIt"},
 }}

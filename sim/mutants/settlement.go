@@ -11,6 +11,7 @@ var settlementMutants = []Mutant{{
 			"if outcome, err := s.claim(ctx, first, first.Value); outcome != settled {\nreturn outcome, err\n}\n" +
 			"if s.cfg.Marks.Partitions() == 1 {\n",
 	}},
+	Test: Test{"regional/core/settle", "TestARetryCompletesWhatAKilledAgentHasBegun"},
 }, {
 	Name:   "retry-stops-at-the-first-mark",
 	Breaks: "In a Redis Cluster, a retry that finds one partition marked leaves the others uncharged.",

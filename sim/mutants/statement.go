@@ -9,6 +9,7 @@ var statementMutants = []Mutant{{
 		Old:  "	return max(-p.Paid, min(a.sums.of(excess), balance))\n",
 		New:  "	return min(0, max(-p.Paid, excess.Tokens))\n",
 	}},
+	Test: Test{"coordinator/core/budget", "TestEveryLineEqualsTheBookKeepers"},
 }, {
 	Name:   "last-plan-covers-the-period",
 	Breaks: "After a downgrade, the period has the smaller plan.",

@@ -100,3 +100,15 @@ func TestBucketsThatHaveRefilledMakeRoomWithoutAnEviction(t *testing.T) {
 		t.Errorf("%d buckets were evicted, want none", have)
 	}
 }
+
+// The store denies nothing between the two outages, so only the agent's bucket knows that the burst is spent.
+func TestABucketOutlastsItsOutageUntilItHasRefilled(t *testing.T) {
+	w := newWorld(t, localFullRules)
+	w.fail = enforce.ErrStoreDown
+	w.wantPassing("the first outage", 10, "bucket=a")
+	w.comeBack(1)
+	w.now += 12 * time.Second
+	w.seeAgents(1)
+	w.fail = enforce.ErrStoreDown
+	w.wantPassing("the second has the refill of 12 s", 2, "bucket=a")
+}
