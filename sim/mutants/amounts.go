@@ -44,6 +44,7 @@ var hugePeriodMutants = []Mutant{{
 		Old:  "p.ChargedCarry = charged.Carry\n",
 		New:  "p.ChargedCarry = min(charged.Carry, int64(maxSum/quota.Token))\n",
 	}},
+	Test: Test{"coordinator/core/budget", "TestBillionsInMemoryReachTheBooks"},
 }}
 
 // amountAdapterMutants are in code that the simulator does not run, or need a request that it does not send.

@@ -87,13 +87,10 @@ var ownNeeds = map[string][]string{
 
 	"every-open-charge-is-at-stake": {"customers who share a limit"},
 	"tally-serves-only-its-region":  {"customers who move"},
-	"tally-advice-is-ignored":       {"customers who move", "sliding windows"},
-	"an-edit-stops-the-tally":       {"a raise during an outage"},
 
 	"lost-payment-is-not-counted": {"two rates in a rule"},
 	"payment-counts-twice":        {"repeated messages"},
 	"pool-pays-without-a-commit":  {"lost proposals"},
-	"charge-during-an-edit":       {"lowered rates"},
 
 	"new-key-opened-before-its-account-moves": {"edits of a tariff"},
 }

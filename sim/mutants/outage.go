@@ -248,6 +248,7 @@ var outageMutants = []Mutant{{
 		Old:  "case it.advice == quota.AdviseTally:",
 		New:  "case false:",
 	}},
+	Test: Test{"sim/internal/world", "TestACustomerWhoMovesIsServedFromTheShareOfAThirdRegion"},
 }, {
 	Name:   "an-edit-stops-the-tally",
 	Breaks: "After a raise, nothing pays for a region without Redis until that is back.",
@@ -256,6 +257,7 @@ var outageMutants = []Mutant{{
 		Old:  "if a == nil || a.Orphaned() {",
 		New:  "if a == nil || !l.IsSettled(a) {",
 	}},
+	Test: Test{"coordinator/core/planner", "TestATallyKeepsToALoweredLimitAtOnce"},
 }, {
 	Name:   "an-edit-closes-the-pool",
 	Breaks: "After a raise, the pool pays nothing for a region without Redis, which has only its old share.",

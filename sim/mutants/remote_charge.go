@@ -183,5 +183,6 @@ var remoteChargeMutants = []Mutant{
 			Old:  "if len(l.configs) == 1 {",
 			New:  "if len(l.configs) >= 1 {",
 		}},
+		Test: Test{"coordinator/core/ledger", "TestThePoolPaysNoSessionDuringAnEditOfItsLimit"},
 	},
 }
