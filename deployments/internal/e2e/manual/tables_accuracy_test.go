@@ -131,20 +131,3 @@ func TestAScenarioKeepsEachRecordedFailure(t *testing.T) {
 		}
 	}
 }
-
-func soakTable(m *markdown) {
-	f := results(m.t, "soak.txt")
-	offered := f.sum(`^offered +(\d+)`)
-	growth := 0.0
-	for _, process := range f.all(`^  \S+ +([\d.]+) +[\d.]+ +([\d.]+)`) {
-		growth = max(growth, f.number(process[2])-f.number(process[1]))
-	}
-	m.header("overshoot", "wrongly denied", "the same between the faults", "no decision", "largest growth of a process")
-	m.line("| %.1f tokens | %.1f %% | %.1f %% | %.1f %% | %.1f MB |",
-		f.sum(`^overshoot +(\S+) tokens`),
-		100*f.sum(`^wrong denials (\d+)`)/offered,
-		100*f.sum(`^without fault (\d+)`)/f.sum(`^without fault \d+ wrong denials of (\d+)`),
-		100*f.sum(`^no decision +(\d+)`)/offered,
-		growth)
-	m.sources(f)
-}

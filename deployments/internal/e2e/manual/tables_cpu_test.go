@@ -33,13 +33,6 @@ func scaleTable(m *markdown) {
 	m.line("Without traffic, 20 agents and their 6 primaries take %s cores.", f.columns("\n20 idle agents", "quorate")[0])
 }
 
-func agentTable(m *markdown) {
-	f := results(m.t, "bench-agent.txt")
-	m.line("In three regions, a plan takes %s times the CPU if every customer has a record.",
-		f.columns("", "real job with records, to quorate, no records")[0])
-	m.sources(f)
-}
-
 func floodsTable(m *markdown) {
 	f := results(m.t, "bench-floods.txt")
 	m.header("flood", "load", "offered a second", "decided: quorate", "envoyproxy/ratelimit",

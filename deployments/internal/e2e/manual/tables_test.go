@@ -32,13 +32,8 @@ var generatedParts = map[string]map[string]func(*markdown){
 		"game-day":    gameDayTable,
 		"simulations": simulationsTable,
 		"tail":        tailTable,
-		"agent":       agentTable,
 		"scale":       scaleTable,
-		"soak":        soakTable,
-		"busy-keys":   busyKeysTable,
 		"rules":       rulesTable,
-		"million":     millionTable,
-		"events":      eventsTable,
 	},
 }
 
