@@ -46,7 +46,9 @@ func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) (flagged bool)
 			continue
 		}
 		booked := &r.lines[shard]
-		changes := b.grantBeside(reserved, r, k, a, p.propose(b, r, &o)) != booked.perKey.get(a.place, present)
+		has := booked.perKey.get(a.place, present)
+		grant := b.grantBeside(reserved, r, k, a, p.propose(b, r, &o))
+		changes := grant != has
 		if changes {
 			pr.lines[shard].toReplan.add(k)
 			flagged = true
@@ -55,12 +57,27 @@ func (p *Planner) review(now quota.Micros, b *Books, k quota.Key) (flagged bool)
 			continue
 		}
 		confirmsLess := booked.held(a.place, classes) > booked.allowance(a.place, classes, present)
-		if changes || confirmsLess {
+		if confirmsLess || changes && !p.growthCanWait(r, &o, has, grant) {
 			pr.lines[shard].urgent = true
 			flagged = true
 		}
 	}
 	return flagged
+}
+
+// growthCanWait reports whether a region's allowance grows under a budget that refills, and serves no want by that.
+// Each round finds a little more refill, so an urgent line would send batches without a pause. Each costs a log entry,
+// and the region's agents would delay new rules for them.
+func (p *Planner) growthCanWait(r *region, o *projection, has, grant quota.Tokens) bool {
+	if l := o.account.limit; l == nil || l.InFixedWindows() {
+		return false
+	}
+	if has == usage.None || grant == usage.None || grant < has {
+		return false
+	}
+	return !slices.ContainsFunc(p.pending[o.key], func(c pendingWant) bool {
+		return c.region == r.name && c.isServedBy(has, grant)
+	})
 }
 
 // reviewedKey returns the key whose review covers k: its successor in a rename, or else k itself.

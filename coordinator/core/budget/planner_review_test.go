@@ -115,3 +115,56 @@ func TestOnlyNewAccountsSpeedUpTheSweep(t *testing.T) {
 		t.Errorf("have %d new accounts, want 3", s.opened)
 	}
 }
+
+// eu waits for 14 of the last 18 tokens, so ap is below its share, and each of its rounds finds a little more refill.
+func TestARefillThatServesNoRequestIsNotUrgent(t *testing.T) {
+	for _, tt := range []struct {
+		reason string
+		// scale multiplies all amounts, and so the rate of the refill.
+		scale int
+		want  pendingWant
+	}{
+		{"ap is about to exhaust the key", 1, pendingWant{region: "ap", ahead: tokens(8)}},
+		{"a request in ap cannot fit", 1, pendingWant{region: "ap", minCost: tokens(500)}},
+		{"a request in ap cannot fit, and the refill is fast", 10_000, pendingWant{region: "ap", minCost: tokens(5e6)}},
+	} {
+		w := newWorld(t, 1, limit(1000*tt.scale, "day", "standing_share: 0.5"), "ap", "eu")
+		w.pass(3 * quota.Second)
+		w.site("eu").spend(982*tt.scale, 100*tt.scale, user("ann"))
+		w.pass(3 * quota.Second)
+		check := w.check(14*tt.scale, user("ann"))
+		w.site("eu").take(check)
+		tt.want.until = w.now + keepWants
+		w.planner.addPendingWant(check.Key, tt.want)
+		w.pass(500 * millisecond)
+
+		batches := 0
+		w.booked = func(string, Booking) { batches++ }
+		w.pass(quota.Second)
+		if batches > 10 {
+			t.Errorf("%s: have %d batches in a second, want at most 10", tt.reason, batches)
+		}
+	}
+}
+
+func TestWhenARefillServesAWant(t *testing.T) {
+	const half = quota.Token / 2
+	for _, tt := range []struct {
+		reason     string
+		want       pendingWant
+		has, grant quota.Tokens
+		serves     bool
+	}{
+		{"a request fits now", pendingWant{minCost: tokens(5)}, tokens(4), tokens(5), true},
+		{"a fractional cost fits now", pendingWant{minCost: half}, 0, half, true},
+		{"a request still does not fit", pendingWant{minCost: tokens(9)}, tokens(4), tokens(5), false},
+		{"a request fitted before", pendingWant{minCost: tokens(4)}, tokens(4), tokens(5), false},
+		{"a busy region gains a token", pendingWant{ahead: tokens(8)}, tokens(4) + half, tokens(5), true},
+		{"a busy region gains a fraction", pendingWant{ahead: tokens(8)}, tokens(4), tokens(4) + half, false},
+		{"a busy region had enough", pendingWant{ahead: tokens(4)}, tokens(4), tokens(5), false},
+	} {
+		if have := tt.want.isServedBy(tt.has, tt.grant); have != tt.serves {
+			t.Errorf("%s: have %v, want %v", tt.reason, have, tt.serves)
+		}
+	}
+}

@@ -36,6 +36,15 @@ const (
 // ahead returns the allowance that a busy region needs to keep going between answers, given the usage in one batch.
 func ahead(batch quota.Tokens) quota.Tokens { return growth * min(batch, quota.MaxTokens/growth) }
 
+// isServedBy reports whether the growth of an allowance from has to grant lets the smallest waiting request fit, or
+// brings a busy region a whole token that it lacks.
+func (c *pendingWant) isServedBy(has, grant quota.Tokens) bool {
+	if has < c.minCost && c.minCost <= grant {
+		return true
+	}
+	return has < c.ahead && usage.RoundDown(grant) > has
+}
+
 // spent is called when a region reports usage, which shows that its want was met. It clears that want, unless the
 // region is about to exhaust the key.
 func (p *Planner) spent(now quota.Micros, b *Books, r *region, e usage.Entry) {
