@@ -266,6 +266,7 @@ type accountBehaviour interface {
 	beginTimeline(a *account, charged quota.Tokens)
 	evictFromTimeline(a *account, oldest Period)
 	endOfLatePeriods(a *account, lastRequest quota.Micros) quota.Micros
+	startOfUnusedPeriod(t *accountContext, a *account, end quota.Micros) quota.Micros
 	movePeriod(t *accountContext, a *account, w rules.Window)
 	clipsHint(a *account) bool
 	needsMonth(a *account) bool

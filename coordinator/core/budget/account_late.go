@@ -47,7 +47,7 @@ func (a *account) coverLate(t *accountContext, e usage.Entry, began quota.Micros
 	}
 	ended := max(began, e.Latest)
 	c := a.ensureCustomer()
-	for _, p := range a.periodsBetween(began, t.version.endOfLatePeriods(a, ended), e) {
+	for _, p := range a.periodsBetween(t, began, t.version.endOfLatePeriods(a, ended), e) {
 		if p.Start > ended {
 			break
 		}
@@ -82,9 +82,9 @@ func (newestVersion) endOfLatePeriods(a *account, lastRequest quota.Micros) quot
 
 // periodsBetween returns the periods from some time up to the end of one, oldest first. Their Limit is how much they
 // can include, given a late entry.
-func (a *account) periodsBetween(since, end quota.Micros, e usage.Entry) (all []Period) {
+func (a *account) periodsBetween(t *accountContext, since, end quota.Micros, e usage.Entry) (all []Period) {
 	for end > since && len(all) < maxLatePeriods {
-		p := a.periodUntil(end)
+		p := a.periodUntil(t, end)
 		switch { // a closed period may not have known the limit of the late requests
 		case p.HasStatement:
 			p.Limit = max(p.Entitlement, a.limitOfLateEntry(e, p)-p.Imported)
@@ -110,11 +110,11 @@ func (a *account) limitOfLateEntry(e usage.Entry, p Period) quota.Tokens {
 	return e.Chosen
 }
 
-// periodUntil returns the period that ends at some time. One that is not kept counts as unused. Its start is estimated,
-// because the books have no time zone data.
-func (a *account) periodUntil(end quota.Micros) Period {
+// periodUntil returns the period that ends at some time. One that is not kept counts as unused.
+func (a *account) periodUntil(t *accountContext, end quota.Micros) Period {
 	length := a.limit.Rate.Per
-	unused := Period{Window: rules.Window{Start: end - length, End: end}, Limit: a.included(a.chosen)}
+	start := t.version.startOfUnusedPeriod(t, a, end)
+	unused := Period{Window: rules.Window{Start: start, End: end}, Limit: a.included(a.chosen)}
 	closed := a.customerOrZero().Closed
 	i := slices.IndexFunc(closed, func(p Period) bool { return p.has(end - 1) })
 	if i < 0 {
@@ -132,6 +132,27 @@ func (a *account) periodUntil(end quota.Micros) Period {
 		return unused
 	}
 	return kept
+}
+
+// startOfUnusedPeriod returns the start of a period that is not kept, given its end. The calendar has it for the window
+// before the current one. For older ones it is estimated with 30 days for a month, because the books have no time zone
+// data. A period that has covered late usage keeps its start, because LateUsage.Of identifies it by that.
+func (newestVersion) startOfUnusedPeriod(t *accountContext, a *account, end quota.Micros) quota.Micros {
+	length := a.limit.Rate.Per
+	estimate := end - length
+	isPlausible := func(start quota.Micros) bool { // February is shorter than the estimate by a fifteenth
+		return max(start-estimate, estimate-start) <= length/8
+	}
+	for _, u := range a.customerOrZero().Late {
+		if isPlausible(u.Of) {
+			return u.Of
+		}
+	}
+	w, known := t.calendars.windowAt(a.limit.Calendar(), a.pastHour(), end-1)
+	if known && w.End == end && isPlausible(w.Start) {
+		return w.Start
+	}
+	return estimate
 }
 
 // leftIn returns how much of an earlier period's limit is still unused.

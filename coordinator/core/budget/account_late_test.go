@@ -2,6 +2,7 @@ package budget
 
 import (
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
@@ -210,10 +211,61 @@ func TestAPeriodThatIsNotKeptEndsNoEarlierOne(t *testing.T) {
 	full := Period{Window: rules.Window{Start: day, End: 2 * day}, Limit: tokens(1000), Charged: tokens(1000)}
 	a.ensureCustomer().Closed = []Period{full}
 	const renewed = 2*day + quota.Second // the period since the full one had no amount
-	all := a.periodsBetween(day+hour, renewed, usage.Entry{})
+	all := a.periodsBetween(&w.books.accountContext, day+hour, renewed, usage.Entry{})
 	if len(all) != 2 || all[0] != full || all[1].Start != full.End {
 		t.Errorf("have %+v", all)
 	}
+}
+
+// newMonthlyLateWorld has a customer with 1,000 a month and no record, so their unused periods are not kept.
+func newMonthlyLateWorld(t *testing.T, v quota.ClusterVersion) lateWorld {
+	t.Helper()
+	w := newWorldAt(t, v, 1, limit(1000, "month", "algorithm: fixed_window, enforcement: local_first"), "eu")
+	w.pass(quota.Second)
+	return lateWorld{w}
+}
+
+// dayOf returns a date of 2027 as a day of lateWorld.report.
+func dayOf(month time.Month, n int) quota.Micros {
+	noon := time.Date(2027, month, n, 12, 0, 0, 0, time.UTC)
+	return (quota.Micros(noon.UnixMicro()) - began) / day
+}
+
+func (w lateWorld) skipTo(month time.Month, n int) {
+	w.skip(dayOf(month, n)*day - w.now)
+	w.pass(quota.Second)
+}
+
+func TestLateUsageIsCoveredByTheDatesOfAnUnusedLastMonth(t *testing.T) {
+	for name, tc := range map[string]struct {
+		// 1,500 are served from the day from to the 20th of the month last, and reported in the next month.
+		from          quota.Micros
+		last          time.Month
+		used, usedV15 int
+	}{
+		"March covers its limit only once":       {from: dayOf(time.March, 1), last: time.March, used: 500},
+		"January covers beside a short February": {from: dayOf(time.January, 31), last: time.February, usedV15: 500},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for v, used := range map[quota.ClusterVersion]int{quota.NewestVersion: tc.used, quota.DefaultsVersion: tc.usedV15} {
+				w := newMonthlyLateWorld(t, v)
+				w.skipTo(tc.last+1, 5)
+				w.report(1500, tc.from, dayOf(tc.last, 20))
+				w.want(1500, used, 0)
+			}
+		})
+	}
+}
+
+func TestAnUnusedMonthCoversNothingAgainWhenTheCalendarHasMovedOn(t *testing.T) {
+	w := newMonthlyLateWorld(t, quota.NewestVersion)
+	served := dayOf(time.March, 20)
+	w.skipTo(time.April, 5)
+	w.report(700, served, served)
+	w.want(700, 0, 0)
+	w.skipTo(time.May, 5)
+	w.report(700, served, served)
+	w.want(700, 400, 0)
 }
 
 func TestAnAgentWhoseClockIsBehindSpendsOnlyWhatTheLastPeriodHadLeft(t *testing.T) {

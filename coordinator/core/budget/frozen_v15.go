@@ -28,6 +28,11 @@ func (version15) isCustomer(a *account) bool { return a.customerOrZero().Record 
 
 func (version15) withLimitName(_ *account, p Period) Period { return p }
 
+// startOfUnusedPeriod always estimates, so the first day of a month of 31 days counts as a period of its own.
+func (version15) startOfUnusedPeriod(_ *accountContext, a *account, end quota.Micros) quota.Micros {
+	return end - a.limit.Rate.Per
+}
+
 // protectIncluded makes all that is included final, so it no longer adds to a lower limit.
 func (version15) protectIncluded(t *accountContext, a *account, _ quota.Tokens) { a.keepIncluded(t) }
 
