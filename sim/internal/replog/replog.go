@@ -60,6 +60,12 @@ func (l *Log) hasHealed() bool {
 	return l.faults.Unknown == 0 && l.loop.Now() > l.faultsSetAt+LongestStall
 }
 
+// Stall delays all commits until d from now.
+func (l *Log) Stall(d quota.Micros) { l.stalled = l.loop.Now() + d }
+
+// StalledUntil returns the end of the latest stall, before which nothing is committed. It is 0 if there was none.
+func (l *Log) StalledUntil() quota.Micros { return l.stalled }
+
 // Len returns the index of the last entry; the first has index 1.
 func (l *Log) Len() uint64 { return l.forgot + uint64(len(l.entries)) }
 
@@ -149,7 +155,7 @@ func (l *Log) Propose(b ledger.Batch, done func(index uint64)) {
 		// The disk stalls, and the proposer does not wait for it. Later entries come after this one.
 		done(0)
 		stall := quota.Micros(l.rand.Int64N(int64(LongestStall)))
-		l.stalled = l.loop.Now() + stall
+		l.Stall(stall)
 		l.loop.After(stall, func() {
 			if b.Term == l.term {
 				l.Append(b)

@@ -31,7 +31,8 @@ func (w *World) checkHints() {
 	}
 	regions := slices.DeleteFunc(slices.Clone(w.regions), (*region).cannotReport)
 	stale := w.staleHints(regions)
-	for deadline := w.loop.Now() + tolerance.RolloutTakes; len(stale) > 0 && w.loop.Now() < deadline; {
+	ended := w.loop.Now()
+	for len(stale) > 0 && w.loop.Now() < w.hintsDeadline(ended) {
 		w.loop.Run(w.loop.Now() + quota.Second)
 		stale = w.staleHints(slices.DeleteFunc(slices.Clone(regions), (*region).cannotReport))
 	}
@@ -42,6 +43,17 @@ func (w *World) checkHints() {
 		}
 		w.violate("Hints", "%s has %s of %s", s.region, s.what, s.key)
 	}
+}
+
+// hintsDeadline returns when the regions must have their hints, in a run that has ended at some time. Hints travel in
+// the answers to committed batches, so the wait begins after the last stall of the log. That can end twice
+// replog.LongestStall after the healing. Without a healing there may be no last stall.
+func (w *World) hintsDeadline(ended quota.Micros) quota.Micros {
+	from := ended
+	if w.healed {
+		from = max(from, w.log.StalledUntil())
+	}
+	return from + tolerance.RolloutTakes
 }
 
 // cannotReport reports whether a region lacks its store, its link, or a session in the store's present incarnation.

@@ -3,6 +3,7 @@ package world
 import (
 	"testing"
 
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/sim/internal/tolerance"
@@ -36,6 +37,37 @@ func TestASlowClockExcusesAHintOnlyForTheTimeThatItHasLost(t *testing.T) {
 		k := w.keys[0].account
 		stale := usage.Hint{Key: k, Used: quota.Whole(19), Lasts: age + tt.left, Next: age + tt.left}
 		storeHint(eu.lines, eu.lines.time()-age, stale)
+		w.checkHints()
+		if have := broken(w); have != tt.want {
+			t.Errorf("%s: have %q broken, want %q", tt.reason, have, tt.want)
+		}
+	}
+}
+
+func TestTheWaitForHintsBeginsAfterTheLastStallOfTheLog(t *testing.T) {
+	for _, tt := range []struct {
+		reason string
+		isLost bool
+		want   string
+	}{
+		{"the hint waits for the log", false, ""},
+		{"no hint is on its way", true, "Hints"},
+	} {
+		w := newShop(t, monthlyHundred+", enforcement: local_first}", "eu")
+		eu := w.region("eu")
+		w.request(eu, 0, 1, "")
+		w.pass(10 * quota.Second)
+
+		k := w.keys[0].account
+		if tt.isLost {
+			storeHint(eu.lines, eu.lines.time(), usage.Hint{Key: k, Used: quota.Whole(19), Lasts: 3600 * quota.Second})
+		} else {
+			w.serving.amend(budget.Change{Key: k, Limit: new(quota.Whole(50))})
+			w.pass(w.faults.Log.Commit)
+		}
+		const stall = tolerance.RolloutTakes + quota.Second
+		w.log.Stall(stall)
+		w.healed = true
 		w.checkHints()
 		if have := broken(w); have != tt.want {
 			t.Errorf("%s: have %q broken, want %q", tt.reason, have, tt.want)
