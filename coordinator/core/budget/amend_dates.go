@@ -219,10 +219,33 @@ func (b *Books) calendarsFor(k quota.Key, l *rules.Limit, anchor rules.Anchor) [
 	if anchor.Date == 0 || !l.SharesPeriods() || !b.behaviour.sharesPeriods() {
 		return all
 	}
+	for _, shared := range b.limitsSharing(k) {
+		all = append(all, shared.AnchoredAtHour(shared.AnchorFrom(l, anchor)).Calendar())
+	}
+	return all
+}
+
+// inheritedCalendars returns the calendars that the accounts of k's customer have from their present date. The window
+// of one that no account uses may be out of date. An account that is opened just before an amendment would then have
+// no period for a renewal to close.
+func (b *Books) inheritedCalendars(k quota.Key) (all []rules.Calendar) {
+	if !b.behaviour.sharesPeriods() || !b.shapes.areRelated(domainOf(k)) {
+		return nil
+	}
+	for _, l := range b.limitsSharing(k) {
+		if date := b.billingDateOf(k, rules.Anchor{}, l); date.holder != nil {
+			all = append(all, l.AnchoredAtHour(date.anchor).Calendar())
+		}
+	}
+	return all
+}
+
+// limitsSharing returns the monthly and yearly budgets whose accounts have all the keys of k.
+func (b *Books) limitsSharing(k quota.Key) (all []*rules.Limit) {
 	customer := namesOf(k)
 	for _, s := range b.shapes[domainOf(k)] {
 		if !slices.ContainsFunc(customer, func(name string) bool { return !slices.Contains(s.names, name) }) {
-			all = append(all, s.limit.AnchoredAtHour(s.limit.AnchorFrom(l, anchor)).Calendar())
+			all = append(all, s.limit)
 		}
 	}
 	return all

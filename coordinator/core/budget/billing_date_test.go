@@ -128,6 +128,27 @@ func TestARenewalClosesTheMonthlyAccountsOnce(t *testing.T) {
 	w.wantEnd("2027-01-17", acmeYearly)
 }
 
+// The meter has a time zone, and so a calendar of its own, whose window has expired while no account used it. Its first
+// charge is committed after the leader has proposed the renewal.
+func TestARenewalClosesAMeterThatIsOpenedJustBefore(t *testing.T) {
+	w := newestWorld(t, organisations)
+	w.setDate(acmeTokens, 20260117)
+	w.tickAfter(quota.Second)
+	w.tickAfter(10 * 24 * hour)
+	renewal := w.planner.Amend(w.now, began+w.now, w.books, &Amendment{Changes: []Change{w.renewal(acmeTokens, "a")}})
+	w.chargeEach(7, acmeTokens, acmeKey)
+	renewal.Now += quota.Second / 2
+	w.post(renewal)
+	plan, meter := w.books.Usage(acmeTokens), w.books.Usage(acmeKey)
+	if closed := meter.Customer.Closed; len(closed) != 1 || closed[0].Charged != tokens(7) || meter.Used != 0 {
+		t.Fatalf("the meter has used %v, and closed %+v", meter.Used, closed)
+	}
+	closed := plan.Customer.Closed
+	if have, want := meter.Customer.Closed[0].Window, closed[len(closed)-1].Window; have != want {
+		t.Errorf("the meter has closed the period %v, and its plan %v", have, want)
+	}
+}
+
 func TestARenewalOfOneBudgetLeavesTheCustomerItsDate(t *testing.T) {
 	w := newestWorld(t, organisations)
 	w.setDate(acmeTokens, 20260117)

@@ -11,12 +11,15 @@ import (
 // This file has the planner's part in billing. It prepares updates of customers' records, records unreachable regions
 // for the export, and picks the shards whose periods are closed next.
 
-// Amend returns the command for an amendment. It includes the windows of new billing dates, which only the leader may
-// compute.
+// Amend returns the command for an amendment. It includes the windows of the old and the new billing dates, which only
+// the leader may compute.
 func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Command {
 	var calendars []rules.Calendar
 	seen := map[cellKey]bool{}
 	for _, c := range m.Changes {
+		if c.Anchor != nil || c.Remove {
+			calendars = append(calendars, b.inheritedCalendars(c.Key)...)
+		}
 		if c.Anchor == nil {
 			continue
 		}
