@@ -90,6 +90,8 @@ type Charge struct {
 	Standing Standing
 	// Ceiling lowers a token bucket further, if it is not zero.
 	Ceiling Ceiling
+	// Age is how long ago the tokens were admitted, at least. A sliding window frees their slots that much sooner.
+	Age quota.Micros
 }
 
 // Ceiling is the most that a bucket had at some time, on the store's clock. It has refilled since.

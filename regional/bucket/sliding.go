@@ -1,6 +1,7 @@
 package bucket
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
@@ -89,6 +90,25 @@ func (l Log) Admit(now, length quota.Micros, cost quota.Tokens) Log {
 		return l
 	}
 	return append(l, Entry{now, cost})
+}
+
+// admitEarlier is Admit for an admission that is age old, and so may be older than some entries.
+func (l Log) admitEarlier(now, age, length quota.Micros, cost quota.Tokens) Log {
+	if age <= 0 {
+		return l.Admit(now, length, cost)
+	}
+	l = slices.Clone(l.prune(now, length))
+	cost = min(cost, quota.MaxTokens-l.inUse())
+	if cost <= 0 || age >= length {
+		return l
+	}
+	at := l.countsAt(max(1, now-age), length)
+	i, isLogged := slices.BinarySearchFunc(l, at, func(e Entry, at quota.Micros) int { return cmp.Compare(e.At, at) })
+	if isLogged {
+		l[i].Cost += cost
+		return l
+	}
+	return slices.Insert(l, i, Entry{at, cost})
 }
 
 // Refund returns the log without the youngest admissions, up to cost.

@@ -141,7 +141,7 @@ func (s *Store) Log(key quota.Key) Log { return s.records[key].log }
 func (s *Store) chargeWindow(now, high quota.Micros, c Charge) {
 	rec, found := s.find(c.Key)
 	_, w := s.region.slidingBalance(now, high, rec, found, s.records[c.Key].log, c.Standing, ModeStanding, quota.Assignment{})
-	w.Log = w.Admit(w.at, w.length, c.Tokens)
+	w.Log = w.admitEarlier(w.at, c.Age, w.length, c.Tokens)
 	s.writeWindow(now, c.Key, rec, w)
 }
 

@@ -2,6 +2,7 @@ package bucket
 
 import (
 	"errors"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -75,6 +76,23 @@ func TestALeaseKeepsTheSlotsInUse(t *testing.T) {
 // A release that had to leave a lease may have ended it for the ledger, where the share
 // has shrunk since the ledger knew what is in use (seed 14144). So the region admits by
 // no more than its share from then on, and by no more than it was told where that grows.
+func TestAnOldChargeFreesItsSlotsSooner(t *testing.T) {
+	s, st := newSliding(t), places(20)
+	now := start + 2*minute
+	s.ask(now, 1, st)
+	var charges []Charge
+	for _, age := range []quota.Micros{20, 40, 0, 60, 40} {
+		charges = append(charges, Charge{Key: "k", Tokens: quota.Whole(2), Standing: st, Age: age * quota.Second})
+	}
+	if err := s.Charge(now, "one", charges); err != nil {
+		t.Fatal(err)
+	}
+	want := Log{{now - 40*quota.Second, quota.Whole(4)}, {now - 20*quota.Second, quota.Whole(2)}, {now, quota.Whole(3)}}
+	if have := s.Log("k"); !slices.Equal(have, want) {
+		t.Errorf("have %v, want %v", have, want)
+	}
+}
+
 func TestWhatAReleaseLeavesAdmitsByTheShare(t *testing.T) {
 	for _, c := range []struct {
 		release bool

@@ -73,6 +73,6 @@ func appendShare(argv []any, st bucket.Standing) []any {
 
 // appendCharge appends the arguments of charge.lua for one bucket.
 func appendCharge(argv []any, c bucket.Charge) []any {
-	argv = append(argv, int64(c.Tokens), int64(c.Ceiling.Level), int64(c.Ceiling.At))
+	argv = append(argv, int64(c.Tokens), int64(c.Age), int64(c.Ceiling.Level), int64(c.Ceiling.At))
 	return appendShare(argv, c.Standing)
 }

@@ -17,6 +17,12 @@ import (
 //
 // A bucket that fills within seconds is not charged. It has wasted most of the refill that the approvals stand for, so
 // the debt would lock the client out. A slower one could collect the refill of many flaps.
+//
+// A sliding window is told the age of its approvals. If a whole window of them counted from the recovery, a client at
+// half of the limit would need all of it by the end of the next window.
+
+// driftDivisor takes 2 % off an age, because the store's clock may be slower than the agent's.
+const driftDivisor = 50
 
 // isLongWindow reports whether a limit is a window whose approvals are charged to the store. A tally can give all of a
 // shorter one at once, so a charge would not lower its bound.
@@ -44,7 +50,8 @@ func (r *Remote) noteApproval(id quota.ChargeID) {
 	if length == 0 {
 		return
 	}
-	r.approvals.Add(r.cfg.Now(), remotecharge.Approved{Key: id.Key, Tokens: id.Cost, Length: length})
+	approved := remotecharge.Approved{Key: id.Key, Tokens: id.Cost, Length: length, IsSliding: limit.Window > 0}
+	r.approvals.Add(r.cfg.Now(), approved)
 	if !r.e.outage.Down() {
 		r.e.cfg.Owes()
 	}
@@ -65,6 +72,7 @@ func (e *Enforcer) chargeApprovals(ctx context.Context, s *snapshot) error {
 		for i := range charges {
 			k := due[i].Key
 			charges[i] = bucket.Charge{Key: k, Tokens: due[i].Tokens, Standing: s.StandingAt(k, clocks.Store, clocks.Wall)}
+			charges[i].Age = due[i].Age - due[i].Age/driftDivisor
 		}
 		if err := e.cfg.Store.Charge(ctx, s.Incarnation, charges); err != nil {
 			e.remote.approvals.Add(clocks.Mono, due...)

@@ -120,7 +120,7 @@ local function slidingWindow()
   end
 
   return {
-    open = open, save = save,
+    open = open, save = save, when = when,
     ends = ends, occupy = occupy, giveback = giveback, followLevel = followLevel, over = over, fresh = fresh, awaits = awaits,
   }
 end

@@ -70,6 +70,21 @@ func TestACustomerWhoseLeaseHasFollowedThemIsServedInTheNextOutage(t *testing.T)
 	}
 }
 
+// The client asks for 6 of 10 a second, and the store recovers with a whole window of approvals. If these counted from
+// the recovery, the next window would need 180 of 150 slots.
+func TestApprovalsLeaveASlidingWindowInTimeAfterARecovery(t *testing.T) {
+	const limit = `unit: second, unit_multiplier: 15, requests_per_unit: 150,
+		quota: {algorithm: sliding_window_log, standing_share: 0.1}`
+	p := servingPlan(limit, 2, 2, 16*quota.Second)
+	p.Features = p.Features[:1]
+	p.Load = []Load{{Region: "us", Curve: workload.Step(0, 6, 5*time.Second)}}
+	p.Duration = p.Events[1].At + 20*quota.Second
+	r := keeps(t, p, 1)
+	if k := r.Keys[0]; k.Offered-k.Admitted > 5*quota.Token {
+		t.Errorf("%v of %v are admitted", k.Admitted, k.Offered)
+	}
+}
+
 // The store of eu fails before the region has its first rules, so its agents are not ready.
 func TestNoCustomerMovesToARegionWithoutRules(t *testing.T) {
 	p := servingPlan(smallLimits["10 a second"], 3, 1, 15*quota.Second)
