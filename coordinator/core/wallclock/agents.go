@@ -7,8 +7,14 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// forgetAfter is how long the clock of a silent agent still counts.
-const forgetAfter = 60 * quota.Second
+const (
+	// forgetAfter is how long the clock of a silent agent still counts.
+	forgetAfter = 60 * quota.Second
+	// usualDelay is how late a sync may arrive on a link that works.
+	usualDelay = 2 * quota.Second
+	// backlogDrainsIn is how long the syncs that a partition has held up take to arrive, once the first of them has.
+	backlogDrainsIn = 3 * quota.Second
+)
 
 // Agents holds the wall clocks that agents have lately reported, so that they can correct each other and the leader.
 // In its methods, now is a monotonic time. The zero value is ready, and is not safe for concurrent use.
@@ -20,7 +26,20 @@ type Agents struct {
 type agent struct{ region, id string }
 
 // reading is an agent's wall clock, the time that it follows, and the monotonic time at which both arrived.
-type reading struct{ wall, followed, at quota.Micros }
+type reading struct {
+	wall, followed, at quota.Micros
+	// steadySince is since when each of the agent's readings has agreed with the one before it.
+	steadySince quota.Micros
+}
+
+// agreesWith reports whether the agent's clock has advanced as much as the leader's since an earlier reading.
+func (r reading) agreesWith(earlier reading) bool {
+	gained := (r.wall - earlier.wall) - (r.at - earlier.at)
+	return max(gained, -gained) <= usualDelay
+}
+
+// mayBeLate reports whether the reading may be from a sync that was held up, which looks like a clock that is behind.
+func (r reading) mayBeLate() bool { return r.at-r.steadySince < backlogDrainsIn }
 
 // Observe records the clocks in an agent's sync.
 func (a *Agents) Observe(now quota.Micros, req *quota.SyncRequest) {
@@ -31,11 +50,16 @@ func (a *Agents) Observe(now quota.Micros, req *quota.SyncRequest) {
 		a.readings = map[agent]reading{}
 	}
 	key := agent{region: req.Region, id: req.Agent}
-	if _, isKnown := a.readings[key]; !isKnown {
+	last, isKnown := a.readings[key]
+	if !isKnown {
 		a.forgetSilent(now)
 		a.cluster.recountAt = now
 	}
-	a.readings[key] = reading{wall: req.Wall, followed: req.Time, at: now}
+	r := reading{wall: req.Wall, followed: req.Time, at: now, steadySince: now}
+	if isKnown && r.agreesWith(last) {
+		r.steadySince = last.steadySince
+	}
+	a.readings[key] = r
 	if a.cluster.offset == 0 && req.Time > 0 {
 		a.cluster.offset = req.Time - now
 	}

@@ -41,12 +41,9 @@ func (a *Agents) ClusterTime(now, own quota.Micros) quota.Micros {
 	all := []quota.Micros{own - now}
 	byRegion := map[string][]quota.Micros{}
 	for key, r := range a.readings {
-		clock := r.wall
-		if now < gatherFor {
-			clock = cmp.Or(r.followed, r.wall)
-		}
-		all = append(all, clock-r.at)
-		byRegion[key.region] = append(byRegion[key.region], clock-r.at)
+		offset := t.voteOf(r, now, own)
+		all = append(all, offset)
+		byRegion[key.region] = append(byRegion[key.region], offset)
 	}
 	tieBreak := median(all, t.offset)
 	votes := []quota.Micros{own - now}
@@ -56,6 +53,20 @@ func (a *Agents) ClusterTime(now, own quota.Micros) quota.Micros {
 	t.offset = median(votes, tieBreak)
 	t.recountAt = now + recountEvery
 	return now + t.offset
+}
+
+// voteOf returns the offset for which a reading votes. One that may be late cannot set the time back further than the
+// leader's clock does. Otherwise the old syncs that arrive after a partition would move all agents into past windows.
+func (t *clusterTime) voteOf(r reading, now, own quota.Micros) quota.Micros {
+	if now < gatherFor {
+		return cmp.Or(r.followed, r.wall) - r.at
+	}
+	offset := r.wall - r.at
+	earliest := min(t.offset, own-now)
+	if r.mayBeLate() && offset < earliest-usualDelay {
+		return earliest
+	}
+	return offset
 }
 
 // median sorts offsets, and returns the middle one. Of two, it returns that which is nearer to tieBreak.

@@ -91,3 +91,32 @@ func TestAWrongClockThatRestartsDoesNotMoveTheClusterTime(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyALastingLagSetsTheClusterTimeBack(t *testing.T) {
+	const epoch, lag = 1_800_000_000 * quota.Second, 30 * quota.Second
+	for reason, isKnown := range map[string]bool{"the agents are known": true, "they are new": false} {
+		var agents Agents
+		// offAfter lets some regions sync with clocks that seem to be behind, and returns the error of the cluster's time.
+		offAfter := func(second, behind quota.Micros, regions ...string) quota.Micros {
+			now := second * quota.Second
+			for _, region := range regions {
+				agents.Observe(now, &quota.SyncRequest{Region: region, Agent: "a", Wall: epoch + now - behind})
+			}
+			return agents.ClusterTime(now, epoch+now) - epoch - now
+		}
+		for second := quota.Micros(11); second < 20; second++ {
+			offAfter(second, 0, "eu")
+			if isKnown {
+				offAfter(second, 0, "ap", "sa", "us")
+			}
+		}
+		for second := quota.Micros(50); second < 53; second++ {
+			if off := offAfter(second, lag, "ap", "sa", "us"); off != 0 {
+				t.Errorf("%s: at %d s, syncs that may be late move the time by %v", reason, second, off.Duration())
+			}
+		}
+		if off := offAfter(53, lag, "ap", "sa", "us"); off != -lag {
+			t.Errorf("%s: clocks that stay behind move the time by %v", reason, off.Duration())
+		}
+	}
+}
