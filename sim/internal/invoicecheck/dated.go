@@ -55,9 +55,13 @@ func (a *Auditor) checkMerge(c *customerState, s *Step, before, after sheet, unp
 	c.uncover(refunds)
 	c.noteCovers(s)
 	refunded := before.owed() + booked - after.owed() + s.After.Running.Unplaced - unplaced
-	if refunded < 0 || refunded > refunds {
-		a.fail("Bill", c, "the merge of %+v has refunded %v instead of 0 to %v: %+v has become %+v",
-			s.Merged, tokens(refunded), tokens(refunds), before, after)
+	var moved int64
+	if s.FormerIsGone && c.last.IsIdle() {
+		moved = costs
+	}
+	if refunded < -moved || refunded > refunds {
+		a.fail("Bill", c, "the merge of %+v has refunded %v instead of %v to %v: %+v has become %+v",
+			s.Merged, tokens(refunded), tokens(-moved), tokens(refunds), before, after)
 	}
 	added := after.Used + after.Paid - before.Used - before.Paid
 	if most := costs + max(0, booked); added > most {

@@ -115,3 +115,28 @@ func TestALateChargeBesideAMergeMayUseWhatItsPeriodHadLeft(t *testing.T) {
 		t.Errorf("earlier periods cover %+v, want %+v", have, want)
 	}
 }
+
+func TestOnlyARenamedAccountBringsItsInvoice(t *testing.T) {
+	for reason, tt := range map[string]struct {
+		hasRecord, formerIsGone bool
+		charged                 int64
+		wantBroken              bool
+	}{
+		"the account is renamed":         {formerIsGone: true, charged: 2},
+		"it brings more than its costs":  {formerIsGone: true, charged: 3, wantBroken: true},
+		"both names are invoiced":        {charged: 2, wantBroken: true},
+		"there is an account to join":    {hasRecord: true, formerIsGone: true, charged: 2, wantBroken: true},
+		"a merge leaves the invoice out": {hasRecord: true},
+	} {
+		c := &customerState{last: Statement{HasRecord: tt.hasRecord}}
+		s := Step{
+			Now: 26, Merged: []Charge{{Net: 2, Made: 25}}, FormerIsGone: tt.formerIsGone,
+			After: Statement{Running: Period{Start: 20, End: 30, Limit: 100, Charged: tt.charged}, Used: 2},
+		}
+		broken := false
+		New(func(string, string, ...any) { broken = true }).checkSheet(c, &s, nil)
+		if broken != tt.wantBroken {
+			t.Errorf("%s: broken is %t", reason, broken)
+		}
+	}
+}
