@@ -67,6 +67,8 @@ type Round struct {
 	// Keys are those for which requests may wait. They should try again after End.
 	Keys []quota.Key
 
+	// began is the reporter's time of Begin.
+	began quota.Micros
 	// reached holds the lines that the store has answered for, and unreached those that it has not.
 	reached, unreached usage.Set
 	// fresh are the lines whose batch this round has sealed. The books ignore the denials that come with a repeated one.
@@ -78,6 +80,9 @@ type Round struct {
 	// claim is the answer to its claim of the region's sweep, if it has made one.
 	claim usage.SweepClaim
 }
+
+// wallAt returns the agent's Unix time at a later moment of the round.
+func (r *Round) wallAt(now quota.Micros) quota.Micros { return r.Wall + now - r.began }
 
 // Next returns how long until the next round is due.
 func (c *Reporter) Next(now quota.Micros) quota.Micros {
@@ -106,6 +111,7 @@ func (c *Reporter) Settled() bool {
 // Begin seals the lines that are due. The round must be ended with End before the next one begins. The error is about
 // lines that the store has not answered for: the round goes on without them.
 func (c *Reporter) Begin(ctx context.Context, now quota.Micros) (r Round, err error) {
+	r.began = now
 	var undoErr error
 	if !c.inFallback(usage.All) { // so that an abandoned call and its refund are in one batch
 		undoErr = c.undoNow(ctx, now)
@@ -191,7 +197,7 @@ func (c *Reporter) End(ctx context.Context, now quota.Micros, r *Round, resp *us
 	}
 	sent := open
 	pause := MinPause
-	confirmed := resp != nil && c.confirmCopies(now, resp)
+	confirmed := resp != nil && c.confirmCopies(now, r.wallAt(now), resp)
 	resp = cmp.Or(resp, new(usage.Response))
 	answered := len(resp.Answers)+len(resp.Tables) > 0 || resp.Taken || resp.Kept || confirmed
 	if !r.Empty() && !answered {

@@ -231,11 +231,11 @@ func (buf *copyBuffer) Fill(now quota.Micros, r *usage.Request) {
 }
 
 // confirmCopies drops the copies that the books no longer need, and reports whether there were any.
-func (c *Reporter) confirmCopies(now quota.Micros, resp *usage.Response) (dropped bool) {
+func (c *Reporter) confirmCopies(now, wall quota.Micros, resp *usage.Response) (dropped bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	buf := &c.CopyBuffer
-	buf.leaderTime.observe(now, resp)
+	buf.leaderTime.observe(now, wall, resp)
 	seen := resp.Seen
 	before := buf.bytes
 	for shard := 0; buf.bytes > 0 && shard < usage.Shards; shard++ {
@@ -277,11 +277,11 @@ func (c *Reporter) Unconfirmed() (all []usage.WriteID) {
 	return all
 }
 
-// BooksTime returns a lower bound of the Unix time by the books' clock, or 0 if no leader has told it.
-func (c *Reporter) BooksTime(now quota.Micros) quota.Micros {
+// BooksTime estimates the Unix time by the books' clock, or returns 0 if no leader has told it. wall is the agent's.
+func (c *Reporter) BooksTime(now, wall quota.Micros) quota.Micros {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.CopyBuffer.leaderTime.atLeast(now)
+	return c.CopyBuffer.leaderTime.estimate(now, wall)
 }
 
 // leaderTime follows the clock of the books, so that an agent can date its copies even if its own wall clock is behind.
@@ -289,6 +289,8 @@ func (c *Reporter) BooksTime(now quota.Micros) quota.Micros {
 type leaderTime struct {
 	// heard is the last Response.Now, and heardAt the reporter's time when it arrived.
 	heard, heardAt quota.Micros
+	// ahead is how far heard was ahead of the agent's Unix time.
+	ahead quota.Micros
 	// earlier is what heard was at the reporter's time earlierAt, just before a response.
 	earlier, earlierAt quota.Micros
 }
@@ -296,7 +298,7 @@ type leaderTime struct {
 // catchUpTime is how long a region may need to book its backlog, once the leader answers.
 const catchUpTime = 2 * quota.Second
 
-func (t *leaderTime) observe(now quota.Micros, resp *usage.Response) {
+func (t *leaderTime) observe(now, wall quota.Micros, resp *usage.Response) {
 	if resp.Now <= 0 {
 		return
 	}
@@ -306,6 +308,7 @@ func (t *leaderTime) observe(now quota.Micros, resp *usage.Response) {
 	}
 	t.heard = resp.Now
 	t.heardAt = now
+	t.ahead = resp.Now - wall
 }
 
 // caughtUpTo returns Outcome.CaughtUpTo.
@@ -323,4 +326,16 @@ func (t *leaderTime) atLeast(now quota.Micros) quota.Micros {
 	}
 	elapsed := max(0, now-t.heardAt)
 	return t.heard + elapsed - elapsed/usage.DriftDivisor
+}
+
+// estimate returns the likely time of the books, or 0 if no leader has told it. An idle agent makes no rounds, so
+// atLeast falls behind by 36 s an hour. Syncs keep its wall time current, so the books are taken to be as far ahead of
+// that as they were. The monotonic clock bounds the error if the wall time has been set since.
+func (t *leaderTime) estimate(now, wall quota.Micros) quota.Micros {
+	if t.heard == 0 {
+		return 0
+	}
+	elapsed := max(0, now-t.heardAt)
+	atMost := t.heard + elapsed + elapsed/usage.DriftDivisor
+	return max(t.atLeast(now), min(wall+t.ahead, atMost))
 }

@@ -39,8 +39,8 @@ type Reporter interface {
 	Withholds(now quota.Micros, a usage.Check, v usage.Verdict) bool
 	// StoreIsRefused reports whether the leader books nothing of the store, because another one has the session.
 	StoreIsRefused() bool
-	// BooksTime returns a lower bound of the Unix time by the books' clock, or 0.
-	BooksTime(now quota.Micros) quota.Micros
+	// BooksTime estimates the Unix time by the books' clock, or returns 0. wall is the agent's.
+	BooksTime(now, wall quota.Micros) quota.Micros
 }
 
 // account is the state of one budget key during one request: the inputs of its ask, and the last outcome.

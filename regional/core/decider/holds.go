@@ -67,7 +67,7 @@ func (t *task) holdUntil(l *rules.Limit) quota.Micros {
 // may be ahead of the agent's. A hold must not be that much shorter, or its quota is spent again while the call runs.
 func (t *task) holdsBegin() quota.Micros {
 	if t.heldSince == 0 {
-		ahead := t.e.cfg.Clerk.BooksTime(quota.MicrosOf(t.now)) - t.plan.plannedAt
+		ahead := t.e.cfg.Clerk.BooksTime(quota.MicrosOf(t.now), t.plan.plannedAt) - t.plan.plannedAt
 		t.heldSince = t.plan.plannedAt + max(0, min(ahead, usage.ClockSlack))
 	}
 	return t.heldSince

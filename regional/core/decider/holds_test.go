@@ -82,6 +82,22 @@ func TestAHoldLastsItsTimeByTheClockOfTheBooks(t *testing.T) {
 	}
 }
 
+func TestTheFirstHoldOfAnIdleAgentLastsItsTimeByTheClockOfTheBooks(t *testing.T) {
+	const holdFor = 8 * quota.Second
+	for _, leaderLag := range []quota.Micros{0, -20 * quota.Second, 20 * quota.Second} {
+		w := newHoldWorld(t, "")
+		w.e.cfg.HoldFor = holdFor.Duration()
+		w.leaderLag = leaderLag
+		w.wantHeld(0, 0)
+		w.now += time.Hour
+		later := max(w.wall(), w.wall()-leaderLag)
+		settlement := w.reserve(400, 100, d("org=a"))
+		if lasts := settlement.Accounts[0].Until - later; lasts < holdFor || lasts > holdFor+quota.Second {
+			t.Errorf("the leader is %v behind: the hold lasts %v", leaderLag.Duration(), lasts.Duration())
+		}
+	}
+}
+
 func TestASettlementByDescriptorsReleasesOnlyAfterAReservation(t *testing.T) {
 	w := newHoldWorld(t, "")
 	w.decide(500, d("org=a"))

@@ -39,7 +39,9 @@ func (c reporter) GiveUp(asks []usage.Check) { c.r.reporter.GiveUp(asks) }
 
 func (c reporter) ReportPlan(_ quota.Micros, a usage.Check) { c.r.reporter.ReportPlan(c.r.now(), a) }
 
-func (c reporter) BooksTime(quota.Micros) quota.Micros { return c.r.reporter.BooksTime(c.r.now()) }
+func (c reporter) BooksTime(_, wall quota.Micros) quota.Micros {
+	return c.r.reporter.BooksTime(c.r.now(), wall)
+}
 
 func (c reporter) Withholds(_ quota.Micros, a usage.Check, v usage.Verdict) bool {
 	return c.r.reporter.Withholds(c.r.now(), a, v)
