@@ -113,7 +113,7 @@ func (t *task) denyLate(ctx context.Context) error {
 	for i, it := range s.items {
 		it.recordProbe(&res.Verdicts[i], res.Now, basis)
 		if denyIfLate(it, most); it.over() {
-			it.prospect = t.prospectOf(it, false, false)
+			t.setProspect(it, false, false)
 		}
 	}
 	if t.over() {

@@ -373,6 +373,29 @@ func TestMaxDelayAfterAFirstLease(t *testing.T) {
 	}
 }
 
+// The lease stays too slow for the caller's MaxDelay, and each second opens a new waiting period for the key.
+func TestALateRequestWaitsNoLongerThanColdStartWait(t *testing.T) {
+	const limit = `
+domain: api
+descriptors:
+  - key: user
+    rate_limit:
+      unit: second
+      requests_per_unit: 1
+      quota: {algorithm: leaky_bucket, shape: true, standing_share: 0, burst: 100, cold_start_wait: 2s}
+`
+	w := newWorld(t, limit)
+	w.grant("api|user=a", 1, 1, 2, 45*quota.Token) // a delay of 10 s
+	began := w.now
+	dec := w.within(100*ms, 1, d("user=a"))
+	if waited := w.now - began; waited != 2*time.Second {
+		t.Errorf("have a wait of %v, want 2s", waited)
+	}
+	if !dec.Over || dec.Statuses[0].Reason != enforce.DelayTooLong {
+		t.Errorf("have %+v, want a denial for its delay", dec)
+	}
+}
+
 // What others take between the look and the charge comes first: the one case in which
 // a delay is longer than MaxDelay.
 func TestOthersBetweenLookAndCharge(t *testing.T) {

@@ -196,14 +196,20 @@ func (t *task) noteDenials(g *group) (cold bool) {
 			continue
 		}
 		t.e.elsewhere.set(t.now, it)
-		it.prospect = t.prospectOf(it, shadow, passes)
-		it.prospect.MaxWait = max(0, min(it.prospect.MaxWait, t.longestWait(it)-t.elapsed()))
+		t.setProspect(it, shadow, passes)
 		if it.prospect.MaxWait > 0 || maxOverdraft(it) > 0 {
 			t.e.cache.Drop(it.ask.Key)
 			cold = true
 		}
 	}
 	return cold
+}
+
+// setProspect sets the prospect of a denied item. Its wait counts from the request's arrival, because the waiting
+// periods of a key can follow each other without a gap.
+func (t *task) setProspect(it *item, shadow, passes bool) {
+	it.prospect = t.prospectOf(it, shadow, passes)
+	it.prospect.MaxWait = max(0, min(it.prospect.MaxWait, t.longestWait(it)-t.elapsed()))
 }
 
 // prospectOf records a denial with package coldstart, and returns whether more tokens may come, and how long to wait. A
