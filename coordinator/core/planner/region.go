@@ -24,6 +24,8 @@ type region struct {
 	newKeysWithoutStore pacer
 	// awayCounters is ledger.Session.Counters of the store that they have last reached. It outlasts that session.
 	awayCounters string
+	// debited has the last reports whose usage the tallies were debited with.
+	debited recentReports
 
 	session         quota.SessionID
 	until           quota.Micros // when the session ends unless it is renewed

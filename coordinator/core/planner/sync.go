@@ -83,13 +83,13 @@ func (t *Term) Report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest)
 		r.awayCounters = cmp.Or(req.Incarnation.Lineage, req.Incarnation.ID, r.awayCounters)
 	}
 	if req.StoreAway {
-		t.takeUsageWithoutStore(now, l, r, req.Usage)
+		t.takeUsageWithoutStore(now, l, r, r.debited.takeUsage(req))
 		return
 	}
 	isInSession := lr.Session != nil && lr.Session.Incarnation == req.Incarnation.ID
 	if isInSession && !hasOnlyChargesWithoutSession(req) {
 		t.takeReport(now, l, r, req)
-		t.debitUsage(now, l, r, req.Usage)
+		t.debitUsage(now, l, r, r.debited.takeUsage(req))
 		t.takeRemoteCharges(now, l, r, req)
 	}
 	t.takeChargesWithoutSession(now, l, r, req)

@@ -26,6 +26,34 @@ func TestASyncDebitsATallyOnce(t *testing.T) {
 	}
 }
 
+// us spends its 5 a second again, and says so in reports that differ only in their age. Each copy comes after the next.
+func TestAReportDebitsATallyOnce(t *testing.T) {
+	const pause = 200 * time.Millisecond
+	for _, isStoreAway := range []bool{false, true} {
+		d := newSharingDesk(t, halves(10, ""))
+		found := d.term.openTally(d.at(), d.l, d.term.regions["us"], shop, 0)
+		found.Approve(d.at(), found.Level(d.at()))
+		req := d.request("us", uses(quota.Usage{Key: shop, Window: pause, Admitted: quota.Token}))
+		req.Seq = 0
+		req.StoreAway = isStoreAway
+		for i := range 10 {
+			d.now += quota.MicrosOf(pause)
+			previous := req
+			req.Age += pause
+			d.term.Report(d.at(), d.l, req)
+			if i > 0 {
+				d.term.Report(d.at(), d.l, previous)
+			}
+		}
+		if have := found.Level(d.at()); have != 0 {
+			t.Errorf("store away %t: the tally has %v, although its refill is spent", isStoreAway, have)
+		}
+		if have, want := found.Level(d.at()+quota.Second), 5*quota.Token; have != want {
+			t.Errorf("store away %t: the tally has %v a second later, want %v", isStoreAway, have, want)
+		}
+	}
+}
+
 // us spends its share of a fixed window, and gets a lease. A failover then ends the session in which its epochs count.
 func TestALevelFromBeforeALeaseDoesNotEmptyATally(t *testing.T) {
 	spent := quota.Usage{Key: minutes, Admitted: quota.Token, Largest: quota.Token, Burst: 2 * quota.Token}
