@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/core/planner"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/core/decider"
@@ -209,6 +210,9 @@ func (t *take) noteProbe() {
 		return
 	}
 	t.caller.remote.sentAt = t.agent.region.w.loop.Now()
+	if t.onlyReadsRefusedStore() {
+		return
+	}
 	for _, c := range t.caller.remote.made {
 		price := priceBy(t.rules.Set, c.use.Key, c.use.Cost)
 		isProbe := func(a bucket.Ask) bool { return a.Key == c.use.Key && a.Cost == 0 }
@@ -221,6 +225,13 @@ func (t *take) noteProbe() {
 			t.agent.stamp(&c.use)
 		}
 	}
+}
+
+// onlyReadsRefusedStore reports whether a take asks a refused store about budgets, and charges none. The agent then
+// leaves out all costs, paid or not, and sends those of the rate limits in a second take.
+func (t *take) onlyReadsRefusedStore() bool {
+	hasCost := func(a usage.Check) bool { return a.Cost != 0 }
+	return len(t.Budgets) > 0 && !slices.ContainsFunc(t.Budgets, hasCost) && t.rounds.reporter.StoreIsRefused()
 }
 
 // stamp notes that a request relies on its payment now.
