@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"cmp"
 	"hash/maphash"
 	"slices"
 
@@ -111,16 +112,18 @@ const journalLength = 1024
 
 var journalSeed = maphash.MakeSeed()
 
-// note takes the entries of a batch that is about to be booked at some time of the books.
-func (j *journal) note(now quota.Micros, booked *bookedLine, entries []usage.Entry) {
-	if !j.begun && booked.at != 0 {
-		j.horizon = booked.at + usage.ClockSlack
+// note takes the entries of a batch that is about to be booked.
+func (j *journal) note(b *Books, booked *bookedLine, entries []usage.Entry) {
+	// A restored line has no booking of its own, but the accounts include what it reported until the backup.
+	lastBooked := cmp.Or(booked.at, b.lost.Start)
+	if !j.begun && lastBooked != 0 {
+		j.horizon = lastBooked + usage.ClockSlack
 	}
 	j.begun = true
 	for _, e := range entries {
 		switch {
 		case e.Made == 0: // it began before entries had times
-			j.horizon = max(j.horizon, now+usage.ClockSlack)
+			j.horizon = max(j.horizon, b.now+usage.ClockSlack)
 		case e.Latest != 0:
 			j.add(e)
 		}

@@ -113,7 +113,7 @@ func (p *Planner) takeBatch(
 	p.sweeper.countOpened(b, batch.Entries)
 	planned.chooseReplans(b, work, batch.Shard)
 
-	planned.journal.note(b.now, booked, batch.Entries)
+	planned.journal.note(b, booked, batch.Entries)
 	booked.place(bk, batch)
 	bk.WriteIDs = batch.WriteIDs
 	var recovered []usage.Entry

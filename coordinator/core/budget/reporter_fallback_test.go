@@ -126,11 +126,12 @@ func TestAStrictBudgetKeepsHeadroomForCallsInFlight(t *testing.T) {
 }
 
 func TestDoubtWaivesOnlyTheDoubtfulRequest(t *testing.T) {
-	for name, tc := range map[string]struct{ ran, reported, election bool }{
+	for name, tc := range map[string]struct{ ran, reported, election, restore bool }{
 		"the call has never run":        {},
 		"its charge is lost":            {ran: true},
 		"its charge was reported":       {ran: true, reported: true},
 		"a former leader has booked it": {ran: true, reported: true, election: true},
+		"a restored backup has it":      {ran: true, reported: true, restore: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w, eu, _ := newLocalWorld(t, limit(1000, "month", withAllowances))
@@ -145,6 +146,9 @@ func TestDoubtWaivesOnlyTheDoubtfulRequest(t *testing.T) {
 			}
 			if tc.election {
 				w.elect()
+			}
+			if tc.restore {
+				w.restore(w.backup())
 			}
 			eu.lines = new(allowance.Lines)
 			unknown := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrUnknown }
@@ -186,12 +190,13 @@ func TestACallThatRunsAfterStrayLifeIsRefunded(t *testing.T) {
 
 func TestAJournalRulesOutNothingThatItHasForgotten(t *testing.T) {
 	var j journal
+	books := NewBooks()
 	chargeAt := func(second int) usage.Entry {
 		at := began + quota.Micros(second)*quota.Second
 		return usage.Entry{Key: "ann", Net: quota.Token, Made: at, Latest: at}
 	}
 	for i := range journalLength + 1 {
-		j.note(began, new(bookedLine), []usage.Entry{chargeAt(2 * i)})
+		j.note(books, new(bookedLine), []usage.Entry{chargeAt(2 * i)})
 	}
 	for second, want := range []bool{false, true, false, true} {
 		if have := j.rulesOut(chargeAt(second)); have != want {
