@@ -53,6 +53,27 @@ func (t *Term) awaitsApprovals(now quota.Micros, l *ledger.Ledger, r *region, k 
 	return windowLength(k, limitOf(l, k)) > quota.TallyBurstTime
 }
 
+// repayFromEndingLeases pays the debts of other regions' tallies with the tokens that a region loses with its session.
+// A lender's agents admit their initial burst although the share is lent, so its tally has a debt and no refill. A
+// recall would repay that by a credit, but a borrower whose store is down answers none.
+func (t *Term) repayFromEndingLeases(now quota.Micros, l *ledger.Ledger, r *region) {
+	for k, e := range t.schedule.entries {
+		a := l.Account(k)
+		if a == nil || !holdingOf(a, r.name).Leased || windowLength(k, a.Limit()) > 0 {
+			continue
+		}
+		// Refill and credit since the last sync do not count, because the region's own tally may have used them.
+		p := positionIn(a, r.name)
+		left := countTokens(r.heard, &p, e.demand(r.name), strategyOf(k, a.Limit()).refill).reported
+		lost := max(0, quota.Whole(uint64(left))-p.share.Burst)
+		for _, lr := range l.Regions() {
+			if found := t.tallies.Find(tally.ID{Region: lr.Name, Key: k}); found != nil && lr.Name != r.name {
+				lost = found.Repay(now, lost)
+			}
+		}
+	}
+}
+
 // strandedHolders returns an agent of each of a key's strandedRegions whose tally may approve the charges of others.
 func (t *Term) strandedHolders(now quota.Micros, l *ledger.Ledger, a *ledger.Account) (holders []remotecharge.Sender) {
 	for _, r := range t.strandedRegions(now, l, a) {

@@ -96,6 +96,43 @@ func TestTheTalliesOfALenderAndItsBorrowerAddUpToTheLimit(t *testing.T) {
 	}
 }
 
+// us has borrowed the share of eu, whose agents admit 40 from memory all the same. Then the session of us ends, while
+// the tally of eu has no refill.
+func TestTheTokensOfAnEndingLeaseRepayTheTallyOfItsLender(t *testing.T) {
+	for _, tt := range []struct {
+		reason string
+		left   quota.Tokens
+		isDown bool
+		debt   quota.Tokens
+	}{
+		{"the lease was full", 100, true, 0},
+		{"the share keeps 50", 60, true, 30},
+		{"the lease was spent, and has only refilled", 0, true, 40},
+		{"a partitioned region can spend its lease", 100, false, 40},
+	} {
+		d := newSharingDesk(t, halves(100, ""))
+		d.busy("us", shop)
+		us := d.term.regions["us"]
+		d.sync("us")
+		level := &d.term.schedule.demand(shop, "us").bucket
+		level.level = tt.left * quota.Token
+		level.at = d.at()
+		level.epoch = holdingOf(d.l.Account(shop), "us").Epoch
+		if tt.isDown {
+			d.sync("us", withoutStore(1))
+		}
+		lender := d.term.openTally(d.at(), d.l, d.term.regions["eu"], shop, 0)
+		lender.Debit(d.at(), 40*quota.Token, 0)
+		for range 2 { // the first proposal may fail
+			d.term.noteExpiry(d.at(), d.l, us)
+		}
+		const plenty = 100 * quota.Token
+		if have, want := plenty-lender.Repay(d.at(), plenty), tt.debt*quota.Token; have != want {
+			t.Errorf("%s: have a debt of %v, want %v", tt.reason, have, want)
+		}
+	}
+}
+
 func TestAnOutageLeavesOtherKeysToTheirLeases(t *testing.T) {
 	d := newChargeDesk(t, tenAMinute)
 	d.failFor(1)

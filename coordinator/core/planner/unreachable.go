@@ -17,6 +17,10 @@ type lastLeases struct {
 
 // noteExpiry takes a region whose session is about to end because it was not renewed.
 func (t *Term) noteExpiry(now quota.Micros, l *ledger.Ledger, r *region) {
+	isFirstAttempt := r.lastLeases.tokens == nil
+	if isFirstAttempt && r.isDown(now) {
+		t.repayFromEndingLeases(now, l, r)
+	}
 	r.lastLeases = t.schedule.leasesOf(now, l, r.name)
 	if r.storeAwayAt > r.heard {
 		r.awayCounters = l.Region(r.name).Session.Counters() // its clients may have left before any agent has said that

@@ -51,6 +51,30 @@ func TestACustomerWhoMovesIsServedWhileBothStoresAreDown(t *testing.T) {
 	}
 }
 
+// The customer holds the large share of eu, and moves there. They spend the initial burst of its agents while that
+// share is lent, and need its tally after their lease has ended.
+func TestACustomerWhoHasSpentALentShareIsServedAfterItWakes(t *testing.T) {
+	for earlier := -6 * quota.Second; earlier <= 6*quota.Second; earlier += 2 * quota.Second {
+		t.Run(fmt.Sprint("eu fails ", earlier.Duration(), " earlier"), func(t *testing.T) {
+			t.Parallel()
+			const limit = "unit: second, requests_per_unit: 4, quota: {standing_share: 0.9, burst: 40}"
+			p := servingPlan(limit, 2, 2, 22*quota.Second)
+			p.Regions[0].Weight = 1
+			p.Regions[1].Weight = 5
+			p.Features = append(p.Features, draw.MovingCustomers.Name)
+			failsAt := p.Events[0].At - earlier
+			p.Events = append(p.Events,
+				Event{At: failsAt, Kind: plan.Outage, Region: "eu"},
+				Event{At: failsAt + 13*quota.Second, Kind: plan.Back, Region: "eu"},
+				Event{At: failsAt + 15*quota.Second, Kind: plan.Outage, Region: "eu"})
+			p.Duration = p.Events[1].At
+			for seed := range uint64(3) {
+				keeps(t, p, seed)
+			}
+		})
+	}
+}
+
 // After a brief outage, us surrenders a nearly full lease, which follows the customer to eu. The store of eu fails
 // for a while, and then that of us again.
 func TestACustomerWhoseLeaseHasFollowedThemIsServedInTheNextOutage(t *testing.T) {

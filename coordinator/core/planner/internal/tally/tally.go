@@ -200,6 +200,14 @@ func (t *Tally) Applied(now quota.Micros, h Holding, surrendered quota.Tokens) {
 	}
 }
 
+// Repay lowers the debt with tokens that nobody else can spend, and returns those that are left over.
+func (t *Tally) Repay(now quota.Micros, tokens quota.Tokens) quota.Tokens {
+	t.refill(now)
+	repaid := min(tokens, t.debt)
+	t.debt -= repaid
+	return tokens - repaid
+}
+
 // HasReturnedSince reports whether the region has given back free slots of a sliding window after some time. Those are
 // no debt, so the tally would refill, and add its burst to them.
 func (t *Tally) HasReturnedSince(at quota.Micros) bool { return t.returnedAt > at }
