@@ -43,6 +43,18 @@ func (r *rounds) checkFallback(a *usage.Check, v *usage.Verdict) {
 	region.lines.seen.TookAlone(by, a, v)
 }
 
+// noteLeftToMemory records the amounts of an unanswered settlement that the store has run, but has not counted. The
+// agent counts them in memory, as it would have after an answer. inStore has what the store has counted of each ask.
+func (r *rounds) noteLeftToMemory(asks []usage.Check, inStore []quota.Tokens) {
+	for i, counted := range inStore {
+		ask := asks[i]
+		ask.Need = 0
+		if rest := ask.Cost - counted; rest != 0 {
+			r.part.Took(r.now(), &ask, rest, bookcheck.Division{Agents: r.sharers()})
+		}
+	}
+}
+
 // spentFromMemory is what an agent has admitted of a key in one outage.
 type spentFromMemory struct {
 	tokens quota.Tokens
