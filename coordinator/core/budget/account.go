@@ -234,6 +234,8 @@ const never = quota.Micros(1<<63 - 1)
 type accountContext struct {
 	now       quota.Micros // Unix time; it never goes back
 	calendars calendars
+	// ahead is how far now is ahead of the clocks that date entries. It is 0 between commands.
+	ahead quota.Micros
 
 	edited quota.Micros // when the rules last changed
 	lost   gap          // the time whose usage the last restore has lost
@@ -288,6 +290,7 @@ type accountBehaviour interface {
 	withClosingBalance(a *account, p Period) Period
 	withLimitName(a *account, p Period) Period
 	coversLateUsage(a *account) bool
+	reachesRunningPeriod(t *accountContext, a *account, e usage.Entry) bool
 	placeOrAwait(t *accountContext, a *account, refund Pending)
 	protectIncluded(t *accountContext, a *account, merged quota.Tokens)
 	placeMergedRefunds(t *accountContext, a *account)

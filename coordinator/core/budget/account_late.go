@@ -61,10 +61,16 @@ func (a *account) coverLate(t *accountContext, e usage.Entry, began quota.Micros
 	}
 	c.addLate(a.sums, LateUsage{In: a.period.Start, Of: a.period.Start, Tokens: e.Net - covered})
 	t.version.addToPeriod(&a.period.Period, covered, 0)
-	if e.Latest >= a.period.Start && !a.limit.IsLocalFirstBudget() {
+	if t.version.reachesRunningPeriod(t, a, e) && !a.limit.IsLocalFirstBudget() {
 		c.Doubtful = a.sums.add(c.Doubtful, covered)
 	}
 	return covered
+}
+
+// reachesRunningPeriod reports whether a late entry has a request from after the books began the running period. If
+// they are a minute ahead of the agents, the requests of its first minute are dated before its start.
+func (newestVersion) reachesRunningPeriod(t *accountContext, a *account, e usage.Entry) bool {
+	return max(e.Made, e.Latest)+t.ahead >= a.period.Start
 }
 
 func (newestVersion) coversLateUsage(a *account) bool {

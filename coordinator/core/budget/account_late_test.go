@@ -169,6 +169,51 @@ func TestLateUsageOfAStrictBudgetCostsNothingAndIsNotSpentTwice(t *testing.T) {
 	}
 }
 
+// The books renew a subscription by the leader's clock. Two seconds later, a region reports usage with an earlier date.
+func TestAStrictBudgetHoldsWhatOnlySeemsLateToALeaderThatIsAhead(t *testing.T) {
+	const newest = quota.NewestVersion
+	for name, tc := range map[string]struct {
+		version quota.ClusterVersion
+		// ahead is by how much the leader's clock is ahead, and early by how much the date precedes the renewal.
+		ahead, early quota.Micros
+		isSettlement bool
+		held         int
+	}{
+		"a request after the renewal":      {newest, 50 * quota.Second, 49 * quota.Second, false, 400},
+		"a reservation after the renewal":  {newest, 50 * quota.Second, 49 * quota.Second, true, 400},
+		"a request before the renewal":     {newest, 50 * quota.Second, 51 * quota.Second, false, 0},
+		"a reservation before the renewal": {newest, 50 * quota.Second, 51 * quota.Second, true, 0},
+		"the clocks agree":                 {newest, 0, quota.Second, false, 0},
+		"version 15":                       {quota.DefaultsVersion, 50 * quota.Second, 49 * quota.Second, false, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newLateWorld(t, tc.version, "strict")
+			w.pass(60 * quota.Second)
+			w.mustAmend(Change{Key: lateKey, Renewal: "invoice"})
+			made := w.books.Usage(lateKey).Period().Start - tc.early
+			w.pass(2 * quota.Second)
+			w.post(Command{Absences: []Absence{{Region: "eu", At: began, Until: w.books.now}}})
+
+			e := usage.Entry{Key: lateKey, Net: tokens(400), Made: made, Latest: made}
+			if tc.isSettlement {
+				e.Latest = 0
+			}
+			wall := began + w.now
+			p := new(Planner)
+			p.clock.observe(w.now, "us", wall-tc.ahead, 0)
+			post := p.Receive(w.now, wall, w.books, "eu", &usage.Request{Wall: wall - tc.ahead})
+			post.Region = "eu"
+			post.Handed = []Booking{{Shard: usage.ShardOf(lateKey), ID: 1, Entries: []usage.Entry{e}}}
+			w.post(post)
+
+			w.want(400, 0, 5000)
+			if have := w.books.Usage(lateKey).Held; have != tokens(tc.held) {
+				t.Errorf("have %v held, want %d", have, tc.held)
+			}
+		})
+	}
+}
+
 func TestAPartitionOfDaysLeavesTheBalanceAlone(t *testing.T) {
 	w := newLateWorld(t, quota.NewestVersion, "local_first")
 	w.site("eu").cut = true

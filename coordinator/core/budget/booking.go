@@ -20,7 +20,8 @@ type Command struct {
 	// so that applying it needs no clock and no time zone database.
 	Now     quota.Micros
 	Windows []Window
-	// AgentTime is Now by the clocks that date entries. It is set only while a FormerLimit waits for its Until.
+	// AgentTime is Now by the clocks that date entries. It is set only while a FormerLimit waits for its Until, or
+	// while the books are ahead of those clocks.
 	AgentTime quota.Micros
 	// Absences are added to those that the books know.
 	Absences []Absence
@@ -158,6 +159,8 @@ func (b *Books) Post(p Command) error {
 	}
 	b.events.deliver(p.Delivered, p.Done)
 	p.Bookings = b.behaviour.limitPostponing(b, r, p.Bookings)
+	b.ahead = p.aheadAt(b.now)
+	defer func() { b.ahead = 0 }()
 	for i := range p.Bookings {
 		b.book(r, &p.Bookings[i])
 	}

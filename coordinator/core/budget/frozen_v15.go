@@ -33,6 +33,11 @@ func (version15) startOfUnusedPeriod(_ *accountContext, a *account, end quota.Mi
 	return end - a.limit.Rate.Per
 }
 
+// reachesRunningPeriod takes the agents' clocks for that of the books.
+func (version15) reachesRunningPeriod(_ *accountContext, a *account, e usage.Entry) bool {
+	return e.Latest >= a.period.Start
+}
+
 // protectIncluded makes all that is included final, so it no longer adds to a lower limit.
 func (version15) protectIncluded(t *accountContext, a *account, _ quota.Tokens) { a.keepIncluded(t) }
 

@@ -30,6 +30,15 @@ func (newestVersion) began(b *Books, e usage.Entry, absentSince quota.Micros) qu
 	return max(e.Made, earliest)
 }
 
+// aheadAt returns how far now, the time of the books, is ahead of the clocks that have dated a command's entries.
+func (p *Command) aheadAt(now quota.Micros) quota.Micros {
+	if p.AgentTime == 0 || p.AgentTime >= now {
+		return 0
+	}
+	agents := p.AgentTime - clockReportDelay // which clock.agentTime has added
+	return min(now-agents, usage.ClockSlack)
+}
+
 // since returns from when a region may still hold usage because it was absent, or never if it was not lately. Absences
 // with too little time between them to report count as one.
 func (all Absences) since(region string, now quota.Micros) quota.Micros {

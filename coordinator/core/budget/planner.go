@@ -173,6 +173,7 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 	if r == nil || doubtful {
 		return post
 	}
+	p.clock.addAgentTime(now, b, &post)
 	if len(req.Handed)+len(req.Deferred)+len(req.Settled)+len(req.Released) > 0 {
 		post.Region = region
 		post.Handed = handedBy(req)

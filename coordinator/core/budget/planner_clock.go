@@ -180,6 +180,15 @@ func (c *clock) agentTime(now, at quota.Micros, b *Books) quota.Micros {
 	return min(max(at, earliest), latest)
 }
 
+// addAgentTime sets Command.AgentTime if the books are ahead of the agents, so that they can tell which entries are
+// late.
+func (c *clock) addAgentTime(now quota.Micros, b *Books, post *Command) {
+	at := max(post.Now, b.now)
+	if b.cfg.Cluster >= quota.SettlementVersion && c.aheadOfAgents(now, at) > 0 {
+		post.AgentTime = c.agentTime(now, at, b)
+	}
+}
+
 // aheadOfAgents returns how far the time at is ahead of the clocks of all regions that have reported one.
 func (c *clock) aheadOfAgents(now, at quota.Micros) quota.Micros {
 	if len(c.agentOffsets) == 0 {

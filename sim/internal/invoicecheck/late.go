@@ -21,6 +21,8 @@ type cover struct {
 	// in is the start of the period that was charged. The usage was served between from and to.
 	in, from, to int64
 	least, most  int64
+	// ahead is Step.Ahead when it was charged.
+	ahead int64
 }
 
 func (v cover) touches(p Period) bool { return v.from < p.End && p.Start <= v.to }
@@ -124,7 +126,7 @@ func (c *customerState) uncover(refund int64) {
 
 // coverOf returns the cover of a charge that began before the running period.
 func (c *customerState) coverOf(s *Step, charge Charge) cover {
-	v := cover{in: s.After.Running.Start, from: charge.Made, to: cmp.Or(charge.Latest, s.Now)}
+	v := cover{in: s.After.Running.Start, from: charge.Made, to: cmp.Or(charge.Latest, s.Now), ahead: s.Ahead}
 	for _, p := range s.After.earlierPeriods() {
 		if !v.touches(p) {
 			continue
@@ -157,7 +159,7 @@ func (s *Statement) earlierPeriods() (all []Period) {
 // mostInDoubt returns how much earlier periods can have covered of the entries that reach into the running one.
 func (c *customerState) mostInDoubt(s *Step) (most int64) {
 	for _, v := range c.covers {
-		if v.in == s.After.Running.Start && v.to >= v.in {
+		if v.in == s.After.Running.Start && v.to+v.ahead >= v.in {
 			most += v.most
 		}
 	}
