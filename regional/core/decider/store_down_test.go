@@ -139,6 +139,43 @@ func TestFallbackDebtWaitsForTheNewIncarnation(t *testing.T) {
 	}
 }
 
+func TestARequestThatWaitsPastAnOutageGetsNoRefillThatTheStoreHasSpent(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		debt uint32
+	}{{"a key with a charged debt", 9}, {"a key without a debt", 0}} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWorld(t, fallbackRules)
+			w.waitsWithoutStore = true
+			w.want("before the outage", false, w.decide(10, d("user=a")))
+			w.fail = enforce.ErrStoreDown
+			w.decide(10, d("user=other"))
+			w.now = w.e.outage.Since() + 900*time.Millisecond
+			if c.debt > 0 {
+				w.want("admitted from memory", false, w.decide(c.debt, d("user=a")))
+			}
+			cost := 10 - c.debt
+			req := enforce.Request{Domain: "api", Hits: cost, Descriptors: []enforce.Descriptor{d("user=a")}}
+			_, wait, err := w.e.Begin(t.Context(), w.now, req)
+			if wait == nil {
+				t.Fatalf("the request does not wait for the refill: %v", err)
+			}
+
+			const waited = 150 * time.Millisecond
+			w.now += waited
+			w.fail = nil
+			w.read()
+			w.settle()
+			w.want("the store hands out the refill", false, w.decide(cost, d("user=a")))
+			dec, again, err := wait.Resume(t.Context(), waited, false)
+			if err != nil || again != nil {
+				t.Fatalf("have the wait %v and the error %v", again, err)
+			}
+			w.want("the same refill from memory", true, dec)
+		})
+	}
+}
+
 func TestFallbackUnknownChargeIsRepeated(t *testing.T) {
 	w := newWorld(t, fallbackRules)
 	w.fail = enforce.ErrStoreDown

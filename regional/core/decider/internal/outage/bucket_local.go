@@ -111,6 +111,7 @@ func (b Buckets) balance(a *bucket.Ask) bucket.Balance {
 	switch {
 	case a.Standing.Sliding:
 		balance = b.slidingBalance(a, d, share.Burst)
+	case b.isRefillInStore(a.Key): // the bucket stays empty
 	case d != nil:
 		level := min(d.level, share.Burst)
 		if d.at < usableFrom {
@@ -125,6 +126,13 @@ func (b Buckets) balance(a *bucket.Ask) bucket.Balance {
 	}
 	b.outage.leaveRoom(a.Key, &balance)
 	return balance
+}
+
+// isRefillInStore reports whether the store hands out a key's refill without lowering the in-memory bucket. It does so
+// for a region's only agent as soon as the key has no debt: see MayHoldSpentTokens. A request can still come to the
+// fallback then, after a wait or for the debt of another key, and must not get the same tokens.
+func (b Buckets) isRefillInStore(k quota.Key) bool {
+	return b.agents == 1 && !b.outage.Down() && b.outage.debts[k] == nil
 }
 
 // slidingBalance is balance for a sliding window, with the key's debt or nil. Only the store knows which slots are in use. So for one window
