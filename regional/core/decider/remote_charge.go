@@ -24,6 +24,8 @@ const (
 	largeBucket = 64
 	// largeRate is the limit, in requests a second, above which too many requests arrive in one round trip.
 	largeRate = 250
+	// leaseRoundTrips is how long a first lease may take, if the leader must recall its tokens from other regions.
+	leaseRoundTrips = 3
 )
 
 // remoteState is the part of a task that concerns its remote charges.
@@ -207,7 +209,13 @@ func (t *task) prefersLease(it *item) bool {
 	if isLarge || it.advice == quota.AdviseLease || it.holdsAll() {
 		return true
 	}
-	return t.e.remote.ahead.IsNearer(t.now, it.ask.Key, t.e.view.Load().RoundTrip)
+	return t.e.remote.ahead.IsNearer(t.now, it.ask.Key, t.e.view.Load().RoundTrip) && !t.isLeaseOverdue(it)
+}
+
+// isLeaseOverdue reports whether a request has waited for longer than a first lease takes. The leader moves none while
+// it takes the key's remote charges for a single burst, and only a later charge tells it otherwise.
+func (t *task) isLeaseOverdue(it *item) bool {
+	return it.v.Epoch == 0 && t.waited >= max(pollInterval, leaseRoundTrips*t.e.view.Load().RoundTrip)
 }
 
 // noteLeaseAhead takes an urgent observation. If its request was admitted, it asks for a lease ahead of the next ones.

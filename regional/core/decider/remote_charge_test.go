@@ -223,6 +223,25 @@ func TestADeclinedChargeWaitsAfterOthersWerePaid(t *testing.T) {
 	}
 }
 
+// The leader moves no lease during a burst of charges, although the agent has asked for one.
+func TestARequestMakesAChargeIfItsLeaseIsOverdue(t *testing.T) {
+	w := newRemoteWorld(t, "cold_start_wait: 900ms")
+	w.want("the share", false, w.decide(3, d("user=ann")))
+	w.e.remote.ahead.Asked(w.now, key(w.world, d("user=ann")))
+	w.now += remoteRoundTrip / 2
+	began := w.now
+	r := w.begin(d("user=ann"))
+	for r.wait != nil && len(r.charges) == 0 {
+		w.now += r.wait.Most
+		r.resume(false)
+	}
+	if waited := w.now - began; len(r.charges) != 1 || waited < leaseRoundTrips*remoteRoundTrip {
+		t.Fatalf("have %d charges after %v, want 1 after the time of a lease", len(r.charges), waited)
+	}
+	r.answer(quota.ChargePaid)
+	w.want("the paid request", false, r.finish())
+}
+
 func TestChargesFollowTheLimitAndNotTheRequests(t *testing.T) {
 	w := newRemoteWorld(t, "")
 	charges := 0
