@@ -185,6 +185,27 @@ func TestWithoutTheStoreUsersDoNotQueueForTheLimitThatTheyShare(t *testing.T) {
 	}
 }
 
+// The fallback has relied on the user's token, which the debts of another agent then take from the store.
+func TestTheTallyPaysForARequestThatWaitsWhileTheStoreRecovers(t *testing.T) {
+	w := newRemoteWorldOf(t, `{domain: api, descriptors: [
+		{key: user, rate_limit: {requests_per_unit: 10, unit: minute}},
+		{key: team, rate_limit: {requests_per_unit: 200, unit: second, quota: {standing_share: 0}}}]}`, withDefaultTiming)
+	w.seeAgents(2)
+	w.e.Lost(w.now, 0)
+	w.now += 2 * time.Second // so that requests no longer ask the store
+	r := w.wantCharges("the team", 1, w.begin(d("user=ann"), d("team=a")))
+	w.sync(1)
+	w.comeBack(2)
+	w.spend("user=ann")
+	r.answer(quota.ChargeApproved)
+	w.wantCharges("the user too", 2, r)
+	if c := r.charges[1]; c.ID.Session != 0 || !c.StoreFailed {
+		t.Fatalf("have %+v, want a charge that the region's tally may approve", c)
+	}
+	r.answerCharge(1, quota.ChargeApproved)
+	w.want("both are approved", false, r.finish())
+}
+
 // That happens to honest users while a store repays the last outage.
 func TestADenialByTheStoreMakesNoUserAThreatInTheNextOutage(t *testing.T) {
 	const users = 50 // the team's stakes would hold 10, and the refill of a round trip

@@ -55,11 +55,19 @@ func (t *task) routeOf(it *item) route {
 		return viaOwnTally
 	case !it.connected():
 		return viaNewSession
+	case !isHealthy && t.hasBoundedPolicy(it) && t.remote.hasStrandedCharge():
+		// The store has recovered while the request waited. The outage's debts can leave a bucket above 0, and yet short.
+		return viaOwnTally
 	case it.advice == quota.AdviseTally:
 		return viaOthers
 	default:
 		return viaSession
 	}
+}
+
+// hasStrandedCharge reports whether the request has made a charge that the region's own tally could approve.
+func (s *remoteState) hasStrandedCharge() bool {
+	return slices.ContainsFunc(s.charges, func(c *remotecharge.Charge) bool { return c.StoreFailed })
 }
 
 // isStranded reports whether a tally may stand in for what the region holds.
