@@ -5,7 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
+	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -47,6 +50,29 @@ func TestTheExportWarnsOfDroppedCharges(t *testing.T) {
 		}
 		t.Run(tt.reason, func(t *testing.T) { bubbletest.Run(t, test) })
 	}
+}
+
+func TestAShortSpanOfALossDoesNotHideTheAgentsReport(t *testing.T) {
+	bubbletest.Run(t, func(t *testing.T) {
+		c := budgetCluster(t, 1)
+		c.book(c.spending(7))
+		node := c.leader().node
+		now := node.wall()
+		short := budget.Absence{Region: "eu", At: now - 3*quota.Second, Until: now + 3*quota.Second, Dropped: true}
+		post := ledger.Post{Command: budget.Command{Now: now, Absences: []budget.Absence{short}}}
+		if errs, err := node.Propose(t.Context(), post); err != nil || errs[0] != nil {
+			t.Fatal(errs, err)
+		}
+		eu := newAgent(t, c, "eu", "eu-1")
+		eu.req.Store.Dropped = time.Millisecond
+		eu.must()
+		time.Sleep(time.Second)
+		node.fsm.View(func(l *ledger.Ledger) {
+			if all := l.Books().Absences(); all[0].At > now-8*quota.Second {
+				t.Errorf("have %+v at %d, want a loss from about 10 s before", all, now)
+			}
+		})
+	})
 }
 
 func TestTheLeaderSeesTwoRedisServers(t *testing.T) {
