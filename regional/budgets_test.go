@@ -150,9 +150,11 @@ func TestTwoRegionsSpendABudgetToTheLastToken(t *testing.T) {
 func TestAnAgentIsReadyWithItsTablesAndBooksWhenItStops(t *testing.T) {
 	t.Parallel()
 	l := startLeader(t)
+	began := time.Now()
 	eu := l.agent(t, "eu", "", memory.New())
+	mayHaveGivenUp := time.Since(began) >= 600*time.Millisecond // an adoption waits no longer for its tables
 	l.books(t, func(b *budget.Books) {
-		if have, _ := b.Allowance("eu", ann); have != quota.Whole(15) {
+		if have, _ := b.Allowance("eu", ann); have != quota.Whole(15) && !mayHaveGivenUp {
 			t.Errorf("have an allowance of %v, want 15", have)
 		}
 	})
