@@ -135,6 +135,14 @@ var partitioned = example{"pro 60000 0 0; pro 130000 0 0; 0", func(b *buyer) {
 	b.agent = b.us
 	b.renew()
 	b.call("pro", 100_000)
+	// The books note an absence once a second. A shorter one counts as the usual delay of a report.
+	harness.Await(b.t, "the closed period names eu", func() error {
+		rows := send(b.t, http.MethodGet, b.api+"/v1/usage?domain=api&period=all", nil).Rows
+		if !slices.ContainsFunc(rows, func(r usageRow) bool { return len(r.Period.AwayAtEnd) > 0 }) {
+			return errors.New("no period does")
+		}
+		return nil
+	})
 	b.euLink.Heal()
 }}
 

@@ -114,7 +114,10 @@ type answer struct {
 
 type usageRow struct {
 	Held, Balance float64
-	Period        struct{ Charged float64 }
+	Period        struct {
+		Charged   float64
+		AwayAtEnd []string `json:"away_at_end"`
+	}
 }
 
 func post(t *testing.T, url string, body fields) answer { return send(t, http.MethodPost, url, body) }
