@@ -58,7 +58,7 @@ features:
   - "two agents in each region"
 wake_after: 22s
 settle: 0s
-duration: 43s
+duration: 47s
 load:
   - {region: ap, key: "client=ann", points: [[0s, 0.2857142857142857], [1s, 0.2857142857142857], [1s, 42.857142857142854], [3s, 42.857142857142854]], every: 3s, cost: [1, 2], in_a_row: 7, pause: 400µs}
   - {region: ap, key: "client=bob", points: [[0s, 0.25], [1s, 0.25], [1s, 37.5], [3s, 37.5]], every: 3s, cost: [1, 2], in_a_row: 8, pause: 200µs}
