@@ -50,5 +50,6 @@ func floodsTable(m *markdown) {
 	flood("new addresses, `local_first`", "flood of addresses")
 	flood("plans, `local_first`", "flood of customers")
 	flood("plans, `strict`", "flood of strict customers")
+	flood("plans, `local_first`, 20 ms", "flood of customers at 20 ms")
 	m.sources(f)
 }
