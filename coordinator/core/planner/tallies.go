@@ -186,7 +186,7 @@ func (t *Term) takeUsageWithoutStore(now quota.Micros, l *ledger.Ledger, r *regi
 			t.openTally(now, l, r, u.Key, 0)
 		}
 		if found := t.tallies.Find(tally.ID{Region: r.name, Key: u.Key}); found != nil {
-			found.Occupy(now, spentOfHolding(u))
+			found.Occupy(now, spentOfHolding(u), quota.MicrosOf(u.Window))
 		}
 	}
 	t.debitUsage(now, l, r, usage)

@@ -161,8 +161,15 @@ func (t *Tally) Level(now quota.Micros) quota.Tokens {
 	return max(0, level)
 }
 
-// Occupy takes tokens that the region's agents have admitted from memory. Only a sliding window remembers them.
-func (t *Tally) Occupy(now quota.Micros, tokens quota.Tokens) { t.slots.add(now, tokens) }
+// Occupy takes tokens that the region's agents have admitted from memory within the last span. Only a sliding window
+// remembers them. If the span is longer than the window, as after failed syncs, the earlier slots are free again, so
+// only the window's part of the tokens counts.
+func (t *Tally) Occupy(now quota.Micros, tokens quota.Tokens, span quota.Micros) {
+	if span > t.slots.window {
+		tokens = tokens.Part(quota.Tokens(t.slots.window), quota.Tokens(span))
+	}
+	t.slots.add(now, tokens)
+}
 
 // Occupied returns how many slots of a sliding window are in use by approvals, or by admissions from memory.
 func (t *Tally) Occupied(now quota.Micros) quota.Tokens { return t.slots.inUse(now) }

@@ -338,7 +338,7 @@ func TestApprovalsKeepTheirSlotsWhenTheHoldingShrinks(t *testing.T) {
 	found := all.Open(0, ann, holding(40), token)
 	const now = 2 * window
 	approved := drain(found, now)
-	found.Occupy(now, 10*token)
+	found.Occupy(now, 10*token, window)
 	found.Follow(now, holding(12))
 	if have, want := found.Occupied(now+window), quota.Tokens(approved+10)*token; have != want {
 		t.Errorf("have %v slots in use, want %v", have, want)
@@ -348,5 +348,18 @@ func TestApprovalsKeepTheirSlotsWhenTheHoldingShrinks(t *testing.T) {
 	}
 	if have := drain(found, now+window+window/usesPerWindow); have != 2 {
 		t.Errorf("have %d approvals after the window, want the burst of 2", have)
+	}
+}
+
+// An agent's syncs have failed for five windows, so its first report without the store has the usage of all of them.
+func TestAReportOccupiesOnlyTheSlotsOfTheLastWindow(t *testing.T) {
+	c := quota.Capacity{Rate: quota.Rate{Tokens: 3 * token, Per: second}, Burst: 3 * token}
+	for span, want := range map[quota.Micros]quota.Tokens{0: 15 * token, second: 15 * token, 5 * second: 3 * token} {
+		var all Table
+		found := all.Open(0, ann, Holding{Capacity: c, Left: c.Burst, Window: second, IsSliding: true}, token)
+		found.Occupy(0, 15*token, span)
+		if have := found.Occupied(0); have != want {
+			t.Errorf("a report of %v: have %v slots in use, want %v", span.Duration(), have, want)
+		}
 	}
 }
