@@ -38,10 +38,14 @@ func TestADrawnPlanRunsTheSameFromItsText(t *testing.T) {
 // What `replay` prints, `run` reads.
 func TestEveryDrawnPlanCanBeRead(t *testing.T) {
 	for seed := range uint64(300) {
-		text := Format(sim.Draw(seed), seed)
+		drawn := sim.Draw(seed)
+		text := Format(drawn, seed)
 		s, err := Parse("drawn.yaml", text)
 		if err != nil {
 			t.Fatalf("seed %d: %v in\n%s", seed, err, text)
+		}
+		if have, want := len(s.Plan.Edited), len(drawn.Edited); have != want {
+			t.Errorf("seed %d: have %d edits, want %d", seed, have, want)
 		}
 		if again := Format(s.Plan, s.Seed); again != text {
 			t.Fatalf("seed %d: have\n%s\nwant\n%s", seed, again, text)
