@@ -47,7 +47,8 @@ type account struct {
 	mayCorrect []booking
 	// holds are the booked entries of holds and their releases.
 	holds []usage.Entry
-	// period is the last fixed window. It closes at its end, even if the key has another algorithm by then.
+	// period is the last fixed window, without the part that earlier periods had under another calendar. It closes at
+	// its end, even if the key has another algorithm by then.
 	period rules.Window
 }
 
