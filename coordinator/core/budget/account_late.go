@@ -67,10 +67,11 @@ func (a *account) coverLate(t *accountContext, e usage.Entry, began quota.Micros
 	return covered
 }
 
-// reachesRunningPeriod reports whether a late entry has a request from after the books began the running period. If
-// they are a minute ahead of the agents, the requests of its first minute are dated before its start.
+// reachesRunningPeriod reports whether a late entry may have a request from after the books began the running period.
+// If they are a minute ahead of the agents, the requests of its first minute are dated before its start. An entry with
+// only settlements has just the time of its oldest reservation, so the others may be from any later time.
 func (newestVersion) reachesRunningPeriod(t *accountContext, a *account, e usage.Entry) bool {
-	return max(e.Made, e.Latest)+t.ahead >= a.period.Start
+	return e.Latest == 0 || e.Latest+t.ahead >= a.period.Start
 }
 
 func (newestVersion) coversLateUsage(a *account) bool {

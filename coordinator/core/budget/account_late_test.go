@@ -182,7 +182,7 @@ func TestAStrictBudgetHoldsWhatOnlySeemsLateToALeaderThatIsAhead(t *testing.T) {
 		"a request after the renewal":      {newest, 50 * quota.Second, 49 * quota.Second, false, 400},
 		"a reservation after the renewal":  {newest, 50 * quota.Second, 49 * quota.Second, true, 400},
 		"a request before the renewal":     {newest, 50 * quota.Second, 51 * quota.Second, false, 0},
-		"a reservation before the renewal": {newest, 50 * quota.Second, 51 * quota.Second, true, 0},
+		"the oldest reservation before it": {newest, 50 * quota.Second, 51 * quota.Second, true, 400},
 		"the clocks agree":                 {newest, 0, quota.Second, false, 0},
 		"version 15":                       {quota.DefaultsVersion, 50 * quota.Second, 49 * quota.Second, false, 0},
 	} {
@@ -339,4 +339,28 @@ func TestLateUsageIsIncludedBesideTheOverageOfALoweredLimit(t *testing.T) {
 	if have := w.books.Usage(lateKey).Customer.Closed[0].TotalOverage().Tokens; have != tokens(200) {
 		t.Errorf("the closed period has an overage of %v, want 200", have)
 	}
+}
+
+// The region is partitioned over midnight. Once it is back, it reserves 600 of the new day, and settles that call
+// together with one of the day before. Their entry has only the time of the older reservation.
+func TestAStrictBudgetHoldsLateSettlementsThatMayBeOfItsPeriod(t *testing.T) {
+	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+	eu := w.site("eu")
+	w.skip(12*hour - 20*quota.Second)
+	w.pass(2 * quota.Second)
+	settleYesterdays := eu.holdFor(100, hour)
+	w.pass(2 * quota.Second)
+	eu.cut = true
+	w.pass(30 * quota.Second)
+	eu.cut = false
+	w.pass(5 * quota.Second)
+	settleTodays := eu.holdFor(600, hour)
+	w.pass(2 * quota.Second)
+
+	settleYesterdays(100)
+	settleTodays(600)
+	w.pass(2 * quota.Second)
+	eu.wantSpent(300)
+	w.pass(2 * quota.Second)
+	lateWorld{w}.want(1000, 300, 0)
 }

@@ -252,7 +252,7 @@ func TestAHoldOutlastsItsPeriodAndABackup(t *testing.T) {
 	w.wantHeld(600, 0)
 	settle(30)
 	w.pass(2 * quota.Second)
-	w.wantHeld(0, 30)
+	w.wantHeld(30, 30) // the restore counts as an absence, so the last period covers the cost, and this one holds it
 }
 
 func TestOverdueHoldsAreMergedWithoutLosingAny(t *testing.T) {
