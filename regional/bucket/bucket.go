@@ -54,6 +54,9 @@ type Standing struct {
 	// Sliding says that the bucket is a sliding window. Its length is the period of Capacity. Only
 	// Base of its slots were free at Since. The others are free one window later. From is not used.
 	Sliding bool
+	// Configured is the share of a sliding window in the configuration, if Burst is less because a raise has expired.
+	// Base is then a part of Configured, because the record may be read with that share again.
+	Configured quota.Tokens
 	// Whole says that the share is the whole limit, and that there are no leases. A fixed window then has all that the
 	// region has not spent, also after the limit was raised. For a token bucket, see limit_change.go.
 	Whole bool

@@ -56,6 +56,9 @@ func (s Standing) Valid() error {
 	if s.Linger < 0 || s.Linger > Forever {
 		return fmt.Errorf("standing linger %d: %w", s.Linger, ErrRange)
 	}
+	if s.Configured < 0 || s.Configured > quota.MaxTokens {
+		return fmt.Errorf("configured share %d: %w", s.Configured, ErrRange)
+	}
 	if s.Sliding && (s.Rate.Per <= 0 || s.Rate.Tokens != 0 || s.Lasts != 0) {
 		return fmt.Errorf("sliding window of %d us with a rate of %d, lasts %d: %w", s.Rate.Per, s.Rate.Tokens, s.Lasts, ErrRange)
 	}

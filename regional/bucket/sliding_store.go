@@ -66,7 +66,8 @@ func (r Region) slidingBalance(time, high quota.Micros, rec Record, found bool, 
 // those of a new lease that its credit does not cover, because the share was larger before. The region knows what
 // uses the slots of the lease that it holds.
 func unknownSlots(held quota.Tokens, st Standing, next quota.Assignment) quota.Tokens {
-	return max(0, st.Burst-max(st.Base, held)) + max(0, next.Lease.Burst-max(st.Burst, held)-next.Credit)
+	share := max(st.Burst, st.Configured)
+	return max(0, share-max(st.Base, held)) + max(0, next.Lease.Burst-max(share, held)-next.Credit)
 }
 
 // fillBalance sets the fields of b that follow from the log.

@@ -58,6 +58,9 @@ func (w *twins) standing(key quota.Key) bucket.Standing {
 	if rapid.IntRange(0, 7).Draw(w.t, "lingers") == 7 {
 		st.Linger = quota.Micros(rapid.Int64Range(1, 86400*1e6).Draw(w.t, "linger"))
 	}
+	if st.Sliding && rapid.IntRange(0, 3).Draw(w.t, "expired raise") == 3 {
+		st.Configured = w.tokens("configured")
+	}
 	if st.Sliding && rapid.IntRange(0, 9).Draw(w.t, "another configuration") == 0 {
 		st.Config++
 	}

@@ -13,8 +13,8 @@ import (
 // The scripts name their arguments, and Go sends them in the same order.
 func TestScriptsNameTheirArgumentsInOrder(t *testing.T) {
 	st := bucket.Standing{
-		Capacity: quota.Capacity{Rate: quota.Rate{Tokens: 2, Per: 3}, Burst: 4}, Base: 5, Since: 6, From: 7, Lasts: 9, Sliding: true, Config: 10,
-		Earlier: quota.Rate{Tokens: 17, Per: 18}, Start: 19,
+		Capacity: quota.Capacity{Rate: quota.Rate{Tokens: 2, Per: 3}, Burst: 4}, Base: 5, Since: 6, From: 7,
+		Configured: 9, Sliding: true, Config: 10, Earlier: quota.Rate{Tokens: 17, Per: 18}, Start: 19,
 	}
 	lease := quota.Assignment{
 		Key: "k", Session: 11, Epoch: 12, Lease: quota.Capacity{Rate: quota.Rate{Tokens: 13, Per: 14}, Burst: 15}, Credit: 16, Release: true,

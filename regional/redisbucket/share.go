@@ -40,10 +40,14 @@ func (sh *share) append(w word, later quota.Micros) word {
 		w = append(w, " admit"...)
 	}
 	w = append(append(w.number(int64(sh.debt)), ' '), modeWord(sh.mode)...)
+	last := int64(cmp.Or(st.Lasts, st.Linger))
+	if st.Sliding {
+		last = int64(st.Configured)
+	}
 	for _, n := range [...]int64{
 		int64(st.Rate.Tokens), int64(st.Rate.Per), int64(st.Burst), int64(st.Base),
 		int64(st.Since + later), int64(st.Began() + later), int64(st.Start + later),
-		int64(st.Earlier.Tokens), int64(st.Earlier.Per), int64(cmp.Or(st.Lasts, st.Linger)),
+		int64(st.Earlier.Tokens), int64(st.Earlier.Per), last,
 	} {
 		w = w.number(n)
 	}

@@ -196,10 +196,11 @@ func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) buc
 		known.fullFrom = bucket.Forever
 	}
 	share := known.share
+	configured := a.configuredShare(key, l, share)
 	if l.Window > 0 {
-		return a.standingSliding(key, l, share, now >= known.fullFrom)
+		return reducedTo(share, a.standingSliding(key, l, configured, now >= known.fullFrom))
 	}
-	linger := a.linger(key, l, share)
+	linger := lingerFor(share, configured)
 	full := bucket.Standing{Capacity: share, Base: share.Burst, Since: max(a.since, a.emptyAt), Linger: linger}
 	if share.Burst == 0 || now >= known.fullFrom {
 		return full
@@ -233,16 +234,24 @@ func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) buc
 	return st
 }
 
-// linger returns how long the record of a token bucket must outlast the refill of its share. The share of an expired
-// raise can be below that of the configuration, which returns without a recorded growth if the raise is extended, or if
-// another agent's clock is behind. So the record stays until that share has refilled too.
-func (a *Adoption) linger(key quota.Key, l *rules.Limit, share quota.Capacity) quota.Micros {
+// configuredShare returns the largest share with which the record of a key may be read. The share of an expired raise
+// can be below that of the configuration, which returns without a recorded growth if the raise is extended, or if
+// another agent's clock is behind.
+func (a *Adoption) configuredShare(key quota.Key, l *rules.Limit, share quota.Capacity) quota.Capacity {
 	if !l.IsExpiredRaise() {
-		return 0
+		return share
 	}
 	_, raise := a.Set.LimitOf(key)
-	configured := a.limits[raise].share
-	if covers(share, configured) {
+	if configured := a.limits[raise].share; !covers(share, configured) {
+		return configured
+	}
+	return share
+}
+
+// lingerFor returns how long the record of a token bucket must outlast the refill of its share, so that the configured
+// share has refilled too.
+func lingerFor(share, configured quota.Capacity) quota.Micros {
+	if share == configured {
 		return 0
 	}
 	fill, ok := configured.TimeTo(0, configured.Burst)

@@ -57,6 +57,16 @@ func (a *Adoption) standingSliding(key quota.Key, l *rules.Limit, share quota.Ca
 	return st
 }
 
+// reducedTo returns the standing share of a sliding window with the smaller capacity of an expired raise, if share is
+// one. All slots of the configured share that may be in use still count, because a record logs them only once.
+func reducedTo(share quota.Capacity, st bucket.Standing) bucket.Standing {
+	if share.Burst < st.Burst {
+		st.Configured = st.Burst
+		st.Burst = share.Burst
+	}
+	return st
+}
+
 // Uncounted is the standing share of a key that no known rule counts: nothing. The key says whether
 // it is a sliding window, so that its record is read as one.
 func Uncounted(key quota.Key, since quota.Micros) bucket.Standing {

@@ -17,6 +17,7 @@
 --   earlierRate  at the lowest rate that the share had then: so much
 --   earlierPer   in so long
 --   lasts        how much longer the record of a fixed window is needed, or that of a token bucket once it is full
+--   configured   in place of lasts for a sliding window: the burst that base is a part of, or 0 if that is burst
 --
 -- In the result, 'whole' becomes 'fixed' with whole set. 'wholebucket' becomes 'bucket' with whole false and limit set:
 -- the text "rate per burst", by which limit_change.lua notices an edit of the rule.
@@ -28,11 +29,13 @@ local function readShare(text)
     algorithm = 'bucket'
     limit = rate .. ' ' .. per .. ' ' .. burst
   end
+  local configured = 0
+  if algorithm == 'sliding' then configured, lasts = max(burst + 0, lasts + 0), 0 end
   return {
     algorithm = algorithm == 'whole' and 'fixed' or algorithm, whole = algorithm == 'whole', limit = limit,
     settle = costs == 'settle', debt = debt + 0, mode = mode,
     rate = rate + 0, per = per + 0, burst = burst + 0, base = base + 0,
-    since = since + 0, began = began + 0, start = start + 0, lasts = lasts + 0,
+    since = since + 0, began = began + 0, start = start + 0, lasts = lasts + 0, configured = configured,
     earlier = { rate = earlierRate + 0, per = earlierPer + 0, burst = base + 0 },
   }
 end

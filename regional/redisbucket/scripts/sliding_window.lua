@@ -103,8 +103,10 @@ local function slidingWindow()
     end
     if unknown and share.since > b.at - share.per then
       local leased = b.holding == LEASE and lease.burst or 0
-      local slots = max(0, share.burst - max(share.base, leased))
-      if assignment then slots = slots + max(0, assignment.burst - max(share.burst, leased) - assignment.credit) end
+      local slots = max(0, share.configured - max(share.base, leased))
+      if assignment then
+        slots = slots + max(0, assignment.burst - max(share.configured, leased) - assignment.credit)
+      end
       occupy(b, share.since, slots)
     end
     b.level = b.capacity.burst - b.log.sum

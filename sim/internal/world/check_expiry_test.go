@@ -126,3 +126,45 @@ func TestAnExtendedRaiseReturnsNoSpentTokens(t *testing.T) {
 		})
 	}
 }
+
+// A raise keeps the standing share of 1,800 when its rule falls to a tenth, and has 180 after its end. The customer
+// uses the larger share. After the end, the region's store loses its data, and is charged what the agent has admitted
+// meanwhile. Then the raise is extended.
+func TestAnExtendedRaiseFreesNoSlotsOfALostStore(t *testing.T) {
+	const raised, duringOutage = 4000, 5
+	const limit = "unit: hour, requests_per_unit: %d, " +
+		"quota: {standing_share: 1, algorithm: sliding_window_log, on_store_failure: local_full}"
+	w := newShop(t, fmt.Sprintf(limit, 3600), "eu", "us")
+	end := w.wall()/quota.Second + 30
+	w.setLimit(w.keys[0], int64(end), raised, false)
+	w.pass(2 * quota.Second)
+	w.propose(ledger.SetRules{Sources: shopRules(fmt.Sprintf(limit, 360))}, func() {})
+	w.pass(2 * quota.Second)
+
+	w.happen(Event{Kind: plan.Cut, Region: "eu"})
+	w.request(w.region("eu"), 0, 1700, "")
+	w.pass((end+1)*quota.Second - w.wall())
+	w.happen(Event{Kind: plan.Outage, Region: "eu"})
+	w.request(w.region("eu"), 0, duringOutage, "")
+	w.pass(5 * quota.Second)
+	w.happen(Event{Kind: plan.Reset, Region: "eu"})
+	w.happen(Event{Kind: plan.Back, Region: "eu"})
+	w.pass(10 * quota.Second)
+	w.setLimit(w.keys[0], int64(end+3600), raised, false)
+	w.happen(Event{Kind: plan.Mend, Region: "eu"})
+	w.pass(20 * quota.Second)
+
+	for range 50 {
+		w.request(w.region("eu"), 0, 50, "")
+		w.request(w.region("us"), 0, 50, "")
+		w.pass(quota.Second / 10)
+	}
+	w.pass(quota.Second)
+	admitted := w.audit.keys[0].admitted
+	if have := (admitted["eu"] + admitted["us"]).Floor(); have > raised+duringOutage {
+		t.Errorf("have %d admitted, want at most %d", have, raised+duringOutage)
+	}
+	if len(w.audit.violations) > 0 {
+		t.Error(w.audit.violations[0])
+	}
+}
