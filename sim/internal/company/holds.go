@@ -120,6 +120,12 @@ func (c *Company) readExpiry(p *budget.Command, steps map[string]*invoicecheck.S
 	}
 }
 
+// mayBeStrict reports whether an expiry may treat an account as strict. One without a rule may get a strict one. And an
+// expiry that was proposed before an edit finds the earlier rule, until the books have caught up with that edit.
+func (c *Company) mayBeStrict(key quota.Key) bool {
+	return !c.rules.localFirst || c.rules.stranded || c.books().Behind().Has(usage.ShardOf(key))
+}
+
 // Abandon has the first customer reserve some tokens in a region, by a client that crashes before it settles them.
 func (c *Company) Abandon(r Region, estimate uint64) {
 	c.serveCost(r, c.customers[0], estimate)
