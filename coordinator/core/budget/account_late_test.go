@@ -1,6 +1,7 @@
 package budget
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -363,4 +364,24 @@ func TestAStrictBudgetHoldsLateSettlementsThatMayBeOfItsPeriod(t *testing.T) {
 	eu.wantSpent(300)
 	w.pass(2 * quota.Second)
 	lateWorld{w}.want(1000, 300, 0)
+}
+
+const monthlyMeter = "{domain: shop, descriptors: [{key: user, rate_limit: {unit: month, quota: {meter: true}}}]}"
+
+func TestASilentRegionIsAbsentWhileItServesAMeter(t *testing.T) {
+	w := newWorld(t, 1, "domain: shop", "eu", "us")
+	w.pass(2 * quota.Second)
+	w.chargeNow(lateKey, tokens(50)) // books without accounts get no ticks
+	w.site("us").cut = true
+	w.pass(10 * quota.Second)
+	withoutBudgets := w.books.now - quota.Second
+
+	w.edit(monthlyMeter)
+	w.pass(10 * quota.Second)
+	if have := w.books.AbsentAt(withoutBudgets); len(have) > 0 {
+		t.Errorf("%v were absent while there was nothing to report", have)
+	}
+	if have := w.books.AbsentAt(w.books.now); !slices.Equal(have, []string{"us"}) {
+		t.Errorf("%v are absent, want us", have)
+	}
 }

@@ -38,8 +38,8 @@ func (p *Planner) Amend(now, wall quota.Micros, b *Books, m *Amendment) Command 
 	return post
 }
 
-// absences returns the reporting gaps of regions that may have unbooked usage: unreachable ones that hold allowances,
-// and those removed by force.
+// absences returns the reporting gaps of regions that may have unbooked usage: unreachable ones that hold allowances
+// or serve budgets, and those removed by force. A meter needs no allowance.
 func (p *Planner) absences(now, wall quota.Micros, b *Books) (all []Absence) {
 	for _, r := range b.regions {
 		pr := p.peer(r)
@@ -47,14 +47,17 @@ func (p *Planner) absences(now, wall quota.Micros, b *Books) (all []Absence) {
 			all = append(all, partialAbsences(r.name, pr.storeOutage, now, wall)...)
 			continue
 		}
-		if !b.Holds(r.name) {
-			continue
-		}
 		lastSeen := r.lastBooked()
 		if pr.lastSeen > 0 {
 			lastSeen = wall - (now - pr.lastSeen)
 		}
-		all = append(all, absencesOf(r.name, lastSeen, wall)...)
+		servesBudgets := len(b.classes) > 0 && !isDrained(b, r)
+		switch {
+		case b.Holds(r.name):
+			all = append(all, absencesOf(r.name, lastSeen, wall)...)
+		case servesBudgets && lastSeen > 0: // agents do not poll without budgets, and the last edit may have added them
+			all = append(all, absencesOf(r.name, max(lastSeen, b.edited), wall)...)
+		}
 	}
 	for _, r := range b.removed {
 		all = append(all, absencesOf(r.name, r.lastBooked(), min(wall, r.keptUntil))...)
