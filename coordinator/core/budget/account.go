@@ -257,6 +257,8 @@ type relatives interface {
 	finalMeterOf(a *account) *account
 	// hasBilledBudget reports whether the account's budget is one that somebody invoices: see rules.Budget.IsBilled.
 	hasBilledBudget(a *account) bool
+	// reportedUntil returns the start of the oldest absence whose usage may be unreported at some time, or else that time.
+	reportedUntil(at quota.Micros) quota.Micros
 }
 
 // accountBehaviour holds the account operations that differ between cluster versions, because old log entries must
@@ -292,6 +294,7 @@ type accountBehaviour interface {
 	coversLateUsage(a *account) bool
 	reachesRunningPeriod(t *accountContext, a *account, e usage.Entry) bool
 	placeOrAwait(t *accountContext, a *account, refund Pending)
+	refundCutoff(t *accountContext, a *account, at quota.Micros) quota.Micros
 	protectIncluded(t *accountContext, a *account, merged quota.Tokens)
 	placeMergedRefunds(t *accountContext, a *account)
 	leaveCalendar(t *accountContext, a *account)

@@ -23,7 +23,7 @@ func (a *account) book(t *accountContext, e usage.Entry, began quota.Micros) []E
 // charge bills the cost of an entry to the running period, however late the entry comes.
 func (a *account) charge(t *accountContext, e usage.Entry, began quota.Micros) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
-	a.expireRefunds(t.now)
+	a.expireRefunds(t, t.now)
 
 	covered := a.coverLate(t, e, began)
 	t.version.notePlan(t, a, e, e.Net-covered)

@@ -204,7 +204,7 @@ func (a *account) runningPeriod(t *accountContext) Period {
 func (a *account) endedPeriod(t *accountContext) Period {
 	a.restate()
 	p := a.runningPeriod(t)
-	p.Unplaced = a.unplacedAt(p.End)
+	p.Unplaced = a.unplacedAt(t.version.refundCutoff(t, a, p.End))
 	p.Overdrawn = t.version.overdrawnAtEnd(a)
 	return t.version.withClosingBalance(a, p)
 }
@@ -335,7 +335,7 @@ func (a *account) closePeriod(t *accountContext, p Period) {
 		a.slots = nil
 	}
 	c := a.ensureCustomer()
-	a.expireRefunds(p.End)
+	a.expireRefunds(t, p.End)
 	kept := a.retained(t, p)
 	for _, old := range c.Closed {
 		if old.Start < kept[0].Start {

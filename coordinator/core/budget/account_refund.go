@@ -50,7 +50,7 @@ func (c *Customer) CorrectionsIn(p Period) (all []Correction) {
 // only once. The part that finds no charge waits for one.
 func (a *account) refund(t *accountContext, e usage.Entry) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
-	a.expireRefunds(t.now)
+	a.expireRefunds(t, t.now)
 
 	t.version.placeOrAwait(t, a, Pending{Made: e.Made, Tokens: -e.Net, Until: t.now + RefundWait})
 	return append(events, a.checkThresholds(t)...)
@@ -203,14 +203,14 @@ func (c *Customer) addCorrection(x Correction) {
 // Two kinds of deduction may have to wait before they can be applied.
 //
 // A refund can arrive before its charge, which may still be in another agent's memory. It then waits in
-// Customer.Waiting, and is retried after each charge. Meanwhile, and for good after RefundWait, exports report it as
-// unplaced.
+// Customer.Waiting, and is retried after each charge. Meanwhile, and for good once it has expired, exports report it as
+// unplaced. It expires after RefundWait, unless a region that may have its charge is still unable to report.
 //
 // A negative top-up, such as a chargeback, can find the credit tied up in reservations. Say a customer buys 500,
 // reserves 300, and the 500 are reversed. The balance has only 200, so 300 wait in Customer.Missing. If 250 of the
 // reservation are refunded, they repay that, and the balance stays 0.
 
-// RefundWait is how long a refund waits for its charge.
+// RefundWait is how long a refund waits for its charge if all regions report.
 const RefundWait = 24 * 3600 * quota.Second
 
 // keptPending bounds a list of Pending. Beyond it, the two closest in time are merged, and keep the later times.
@@ -220,7 +220,7 @@ const keptPending = 16
 type Pending struct {
 	Made   quota.Micros `json:"made_us"`
 	Tokens quota.Tokens `json:"tokens"`
-	// Until is when a refund stops waiting. It is 0 for a negative top-up, which does not expire.
+	// Until is the earliest time at which a refund expires. It is 0 for a negative top-up, which does not expire.
 	Until quota.Micros `json:"until_us,omitempty"`
 }
 
@@ -264,18 +264,33 @@ func (a *account) retryRefunds(t *accountContext, charged quota.Micros) {
 	a.customer.Waiting = left
 }
 
-// expireRefunds ends the wait of the refunds whose time is over. They stay unplaced in the running period.
-func (a *account) expireRefunds(now quota.Micros) {
-	isOver := func(p Pending) bool { return p.Until <= now }
-	c := a.customerOrZero()
-	if !slices.ContainsFunc(c.Waiting, isOver) {
+// expireRefunds ends the wait of the refunds that have expired at some time. They stay unplaced in the running period.
+func (a *account) expireRefunds(t *accountContext, at quota.Micros) {
+	cutoff := t.version.refundCutoff(t, a, at)
+	if !a.hasRefundsDueBy(cutoff) {
 		return
 	}
-	c.Unplaced = a.unplacedAt(now)
-	c.Waiting = slices.DeleteFunc(slices.Clone(c.Waiting), isOver)
+	c := a.customer
+	c.Unplaced = a.unplacedAt(cutoff)
+	c.Waiting = slices.DeleteFunc(slices.Clone(c.Waiting), func(p Pending) bool { return p.Until <= cutoff })
 }
 
-// unplacedAt returns the refunds that have stopped waiting by some time, since the running period began.
+func (a *account) hasRefundsDueBy(at quota.Micros) bool {
+	return slices.ContainsFunc(a.customerOrZero().Waiting, func(p Pending) bool { return p.Until <= at })
+}
+
+// refundCutoff returns the latest Pending.Until that has expired at some time. A refund outlasts an absence that began
+// before its charge had time to be reported, because otherwise that charge would be billed in full. A later absence
+// does not count, so one that is noticed only after the end of a period cannot change that period.
+func (newestVersion) refundCutoff(t *accountContext, a *account, at quota.Micros) quota.Micros {
+	if !a.hasRefundsDueBy(at) { // the usual case needs no search of the absences
+		return at
+	}
+	arrivedBy := t.relatives.reportedUntil(at) - backlogDelay
+	return min(at, arrivedBy+RefundWait)
+}
+
+// unplacedAt returns the refunds that have expired since the running period began, and those that are due by some time.
 func (a *account) unplacedAt(at quota.Micros) quota.Tokens {
 	if !a.hasPeriod() {
 		return 0

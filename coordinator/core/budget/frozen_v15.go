@@ -38,6 +38,9 @@ func (version15) reachesRunningPeriod(_ *accountContext, a *account, e usage.Ent
 	return e.Latest >= a.period.Start
 }
 
+// refundCutoff lets a refund expire after RefundWait, even if an absent region has its charge.
+func (version15) refundCutoff(_ *accountContext, _ *account, at quota.Micros) quota.Micros { return at }
+
 // protectIncluded makes all that is included final, so it no longer adds to a lower limit.
 func (version15) protectIncluded(t *accountContext, a *account, _ quota.Tokens) { a.keepIncluded(t) }
 

@@ -172,6 +172,60 @@ func TestARefundFindsAChargeThatIsBookedManyPeriodsLate(t *testing.T) {
 	}
 }
 
+func TestARefundWaitsForTheChargeOfAnAbsentRegion(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	for name, document := range map[string]string{
+		"within a period": limit(1000, "month", "algorithm: fixed_window"),
+		"across periods":  limit(1000, "day", "algorithm: fixed_window"),
+		"local-first":     limit(1000, "month", "algorithm: fixed_window, enforcement: local_first"),
+		"meter":           monthlyMeter,
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := lateWorld{newWorld(t, 1, document, "eu", "us")}
+			w.pass(2 * quota.Second)
+			w.site("us").cut = true
+			call := usage.Check{Key: ann, Made: began + w.now}
+			w.hand(call.Entry(tokens(-370)))
+			w.live(2)
+			w.pass(10 * quota.Second)
+			w.chargeNow(ann, tokens(50))
+
+			w.site("us").cut = false
+			w.pass(2 * quota.Second)
+			w.hand(call.Entry(tokens(400)))
+			if net, unplaced := w.invoiced(ann); net != tokens(80) || unplaced != 0 {
+				t.Errorf("%v are invoiced and %v unplaced, want 80 and 0", net, unplaced)
+			}
+		})
+	}
+}
+
+func TestWhenARefundExpires(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	for name, tc := range map[string]struct {
+		version quota.ClusterVersion
+		// The absence is counted from the arrival of the refund. The charge arrives after two days.
+		from, until quota.Micros
+		unplaced    int
+	}{
+		"the absence lasts":           {quota.NewestVersion, 0, 2 * day, 0},
+		"it has ended long ago":       {quota.NewestVersion, 0, day, 370},
+		"it began after all reported": {quota.NewestVersion, day / 2, 2 * day, 370},
+		"version 15 ignores it":       {quota.DefaultsVersion, 0, 2 * day, 370},
+	} {
+		w := lateWorld{newWorldAt(t, tc.version, 1, limit(1000, "month", "algorithm: fixed_window"), "eu", "us")}
+		w.pass(quota.Second)
+		call := usage.Check{Key: ann, Made: began + w.now}
+		w.hand(call.Entry(tokens(-370)))
+		w.live(2)
+		w.post(Command{Absences: []Absence{{Region: "us", At: call.Made + tc.from, Until: call.Made + tc.until}}})
+		w.hand(call.Entry(tokens(400)))
+		if _, unplaced := w.invoiced(ann); unplaced != tokens(tc.unplaced) {
+			t.Errorf("%s: %v are unplaced, want %d", name, unplaced, tc.unplaced)
+		}
+	}
+}
+
 func TestARefundForAPeriodThatIsGoneCancelsNoLaterCharge(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
