@@ -34,7 +34,7 @@ type slots struct {
 	extra     int64 // additional slots from divideFreeSlots
 	maxKept   int64 // see limitSlots
 	freed     bool  // some slots may have expired; only the region knows how many
-	overrun   bool  // broadly denying requests under a large limit, not just a few costly ones
+	overrun   bool  // see isRegionOverrun
 	adopting  bool  // may be adopting a new share, and gets no slots until it has
 }
 
@@ -152,7 +152,7 @@ func (p *slotPlan) setWish(s *slots) {
 	d := s.demand
 	now := p.now
 	s.wish = wish{low: d.denies(now) || d.bucket.level < d.bucket.burst/4, waiting: d.waits(now), largestCost: d.largestCost(now, p.scale)}
-	s.overrun = s.denies && !p.refillsSlowly(d.requestCost()) || d.deniesMany() && s.active() && !p.refillsSlowly(1)
+	s.overrun = p.isRegionOverrun(s)
 	if next := d.nextCost(now); s.asks() && next <= p.scale.burst {
 		s.largestCost = next
 	}
@@ -167,6 +167,19 @@ func (p *slotPlan) setWish(s *slots) {
 	want := max(cost, expected+slotDeviations*math.Sqrt(cost*expected))
 	n := int64(math.Ceil(min(want, float64(p.scale.burst))))
 	s.part = part{n, n}
+}
+
+// isRegionOverrun reports whether a region's denials show more than a few unlucky requests. Under a slow limit, only
+// a queue does. Without fair shares it would get slots for its first request alone, and so move once in each window.
+func (p *slotPlan) isRegionOverrun(s *slots) bool {
+	d := s.demand
+	switch {
+	case s.saves(p.now):
+		return true
+	case s.denies && !p.refillsSlowly(d.requestCost()):
+		return true
+	}
+	return d.deniesMany() && s.active() && !p.refillsSlowly(1)
 }
 
 // refillsSlowly reports whether freeing cost slots takes at least half a second, so that individual requests matter.

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/tolerance"
+	"github.com/quorate/quorate/sim/workload"
 )
 
 // Random runs use the same workers, with faults.
@@ -54,6 +55,25 @@ func TestASmallSlidingWindowStarvesNoRegion(t *testing.T) {
 	}
 	if r := w.run(); len(r.Violations) > 0 {
 		t.Errorf("have %v", r.Violations)
+	}
+}
+
+// The first region fills the window, and would use each slot again as soon as it is free. The second has a queue,
+// which shows only the cost of its first call.
+func TestAQueueGetsItsShareOfASlowSlidingWindow(t *testing.T) {
+	p := nearby("unit: minute, requests_per_unit: 30, quota: {algorithm: sliding_window_log, standing_share: 0}", 2, 1)
+	p.Load = []Load{{Region: "us", Curve: workload.Steady(200)}}
+	p.Duration = p.Start + 200*quota.Second
+	w, err := newWorld(p, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	eu := w.regions[1]
+	one := &worker{agent: eu.agents[0], key: w.keys[0], hall: newWaitingRoom(eu), cost: 2, patience: p.Duration}
+	w.loop.At(p.Start+10*quota.Second, one.begin)
+	r := w.run()
+	if have := r.Counts["turns of waiting callers"]; have < 18 || len(r.Violations) > 0 {
+		t.Errorf("have %d calls of 2, want nearly half of three windows; violations: %v", have, r.Violations)
 	}
 }
 
