@@ -57,6 +57,30 @@ func TestAStoreThatComesAndGoesRenewsNoPart(t *testing.T) {
 	}
 }
 
+func TestTheFallbackKnowsWhatAPlanWithOverageHasSeen(t *testing.T) {
+	for name, wasCached := range map[string]bool{"a cached key": true, "a new key": false} {
+		w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
+		eu.reporter.Config.Agents = func() int { return 2 }
+		denying := w.planAsk(1, "ann")
+		if wasCached {
+			eu.take(w.planAsk(0, "ann"))
+		}
+		w.mustAmend(Change{Key: denying.Key, Limit: new(tokens(40))})
+		own := eu.reporter.Cache
+		eu.reporter.Cache = allowance.NewUsageCache() // as if another agent had got the leader's answers
+		w.pass(3 * quota.Second)
+		eu.reporter.Cache = own
+
+		eu.cut = true
+		overage := w.planAsk(10, "ann")
+		overage.Need = 0
+		overage.Uncapped = true
+		overage.Meter = true
+		eu.take(overage)
+		eu.wantHeadroom(name, denying, 15)
+	}
+}
+
 func TestOnlyAStoreThatHasLostItsDataLeavesALocalFirstBudgetToMemory(t *testing.T) {
 	for name, tc := range map[string]struct {
 		// meet is what a new agent sees of its region's store, before that is empty.

@@ -179,6 +179,7 @@ func (c *Reporter) cached(now quota.Micros, a *usage.Check) (*cacheEntry, positi
 // instead, because the store has lost its table or hints. The caller holds the lock.
 func (c *Reporter) cacheVerdict(now quota.Micros, a *usage.Check, v *usage.Verdict, charged bool) (needsMemory bool) {
 	if a.IsMeter() {
+		c.cacheOverageVerdict(now, a, v)
 		return false
 	}
 	ce, at := c.cached(now, a)
@@ -212,6 +213,16 @@ func (c *Reporter) cacheVerdict(now quota.Micros, a *usage.Check, v *usage.Verdi
 	}
 	ce.stored.add(cost, at.sealed)
 	return false
+}
+
+// cacheOverageVerdict records the verdict of a local-first plan with overage, which is charged like a meter. The
+// customer may change to a plan that denies, and the fallback must then know what is left. The caller holds the lock.
+func (c *Reporter) cacheOverageVerdict(now quota.Micros, a *usage.Check, v *usage.Verdict) {
+	if !v.LocalFirst || v.Unready {
+		return
+	}
+	ce, at := c.cached(now, a)
+	ce.applyVerdict(now, a, v, at)
 }
 
 // finishCall removes a check's cost from inFlight, when its call has returned or was abandoned.
