@@ -67,7 +67,7 @@ features:
   - "top-ups"
   - "top-ups that are taken back"
 settle: 5s
-duration: 7s
+duration: 26s
 load:
   - {region: ap, key: "client=ann", points: [[0s, 2], [1s, 2], [1s, 50], [3s, 50]], every: 3s, cost: [1, 3]}
   - {region: ap, key: "guest=bob", points: [[0s, 2], [1s, 2], [1s, 50], [3s, 50]], every: 3s}
