@@ -206,6 +206,32 @@ func TestTheTallyPaysForARequestThatWaitsWhileTheStoreRecovers(t *testing.T) {
 	w.want("both are approved", false, r.finish())
 }
 
+// The team's tokens are stranded in another region, so only a charge can bring one. The leader declines the user's
+// charge, because their lease is on its way.
+func TestARequestAwaitsOneLimitsLeaseBeforeAnotherOnesCharge(t *testing.T) {
+	w := newRemoteWorldOf(t, `{domain: api, descriptors: [
+		{key: user, rate_limit: {requests_per_unit: 10, unit: minute}},
+		{key: team, rate_limit: {requests_per_unit: 15, unit: second}}]}`)
+	user, team := key(w.world, d("user=ann")), key(w.world, d("team=a"))
+	w.grant(team, 1, 3, 5, 5*quota.Token)
+	w.takeBeside("user=ann", 3*quota.Token)
+	r := w.wantCharges("the user", 1, w.begin(d("user=ann"), d("team=a")))
+	w.takeBeside("team=a", 9*quota.Token)
+	w.e.SetElsewhere(w.now, []quota.Elsewhere{
+		{Key: user, Tokens: quota.Whole(5)},
+		{Key: team, Advice: quota.AdviseTally, AdviceFor: time.Minute},
+	})
+	r.answer(quota.ChargeDeclined)
+	if r.wait == nil {
+		t.Fatal("the request does not wait for the user's lease")
+	}
+	w.grant(user, 1, 3, 5, 5*quota.Token)
+	r.resume(true)
+	w.wantCharges("the team", 2, r)
+	r.answerCharge(1, quota.ChargePaid)
+	w.want("a lease and a payment", false, r.finish())
+}
+
 // That happens to honest users while a store repays the last outage.
 func TestADenialByTheStoreMakesNoUserAThreatInTheNextOutage(t *testing.T) {
 	const users = 50 // the team's stakes would hold 10, and the refill of a round trip

@@ -164,11 +164,11 @@ func (t *task) coldKeys(g *group) (keys []quota.Key, timeout time.Duration) {
 	quotaDenies := !g.shadow && t.quotasDeny() // even after the wait
 	for _, it := range g.items {
 		switch c := it.count; {
-		case c.deniesForGood() || c.quotaGroup != nil && slices.ContainsFunc(c.quotaGroup.members, (*count).deniesForGood):
+		case t.deniesForGood(c) || c.quotaGroup != nil && slices.ContainsFunc(c.quotaGroup.members, t.deniesForGood):
 			if !c.quota { // else another quota rule may admit
 				return nil, 0
 			}
-		case it.over():
+		case it.over() && it.prospect.MaxWait > 0:
 			keys = append(keys, it.ask.Key)
 			timeout = min(timeout, it.prospect.MaxWait, t.untilNextPoll(it))
 			quotaDenies = quotaDenies && !c.quota
@@ -180,10 +180,19 @@ func (t *task) coldKeys(g *group) (keys []quota.Key, timeout time.Duration) {
 	return keys, timeout
 }
 
-// deniesForGood reports whether a limit of the count denies, and expects no tokens.
-func (c *count) deniesForGood() bool {
-	expectsNothing := func(it item) bool { return it.over() && it.prospect.MaxWait <= 0 }
-	return c.early != "" || slices.ContainsFunc(c.items, expectsNothing)
+// deniesForGood reports whether a limit of the count denies, and expects no tokens. One that a charge without a session
+// can pay does expect them: that charge is made once the request's other limits have their leases.
+func (t *task) deniesForGood(c *count) bool {
+	for i := range c.items {
+		it := &c.items[i]
+		if !it.over() || it.prospect.MaxWait > 0 {
+			continue
+		}
+		if t.routeOf(it) == viaSession || !t.willChargeRemotely(it) {
+			return true
+		}
+	}
+	return c.early != ""
 }
 
 // noteDenials sets the prospect of each item that the last take denied. cold reports whether any of them may wait for a
