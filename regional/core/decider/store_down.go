@@ -113,7 +113,7 @@ func (e *Enforcer) InForce() *lease.Adoption {
 	return cmp.Or(e.newerRules(), s.Adoption)
 }
 
-// chargeBatch is how many debts one call to the store charges.
+// chargeBatch is about how many charges one call to the store makes.
 const chargeBatch = 100
 
 // Settle charges the store with what was admitted while it was away. Call it after the region's

@@ -42,11 +42,41 @@ func TestFallbackOfASlidingWindow(t *testing.T) {
 
 	w.fail = nil
 	w.settle()
-	if w.e.Owing() != 0 || len(w.charged) == 0 || w.charged[len(w.charged)-1].Tokens != quota.Whole(3) {
-		t.Errorf("charged %+v, want the 3 that may have been admitted in a window", w.charged)
+	if w.e.Owing() != 0 || len(w.charged) == 0 || w.charged[len(w.charged)-1].Tokens != quota.Whole(2) {
+		t.Errorf("charged %+v, want the 2 that are still in the window", w.charged)
 	}
-	dec = w.want("the rest of the share", false, w.decide(3, d("user=a")))
+	dec = w.want("the rest of the share", false, w.decide(4, d("user=a")))
 	w.want("and no more", true, w.decide(1, d("user=a")))
+}
+
+// A client at half of the limit stays there when the store returns: its window has only the admissions of the last
+// window, and frees each in time. Otherwise it would deny them, and so would the tally of the next outage.
+func TestTheDebtOfASlidingWindowKeepsItsAge(t *testing.T) {
+	for idle, free := range map[time.Duration]uint32{0: 3, 4 * time.Second: 4, 7 * time.Second: 5, time.Minute: 6} {
+		for _, isIdleInOutage := range []bool{false, true} {
+			w := newWorld(t, slidingRules)
+			w.fail = enforce.ErrStoreDown
+			w.want("the store is away", true, w.decide(1, d("user=a")))
+			w.now += 10 * time.Second
+			for range 9 {
+				w.now += 3500 * time.Millisecond
+				w.want("half of the limit", false, w.decide(1, d("user=a")))
+			}
+			end := w.now + idle
+			if isIdleInOutage {
+				w.now = end
+			}
+			w.fail = nil
+			w.e.SetView(View{Region: w.store.State(w.time()).Region, Now: w.time(), At: w.now, Agents: 1})
+			w.settle()
+			if w.e.Owing() != 0 {
+				t.Errorf("%d keys owe", w.e.Owing())
+			}
+			w.now = end
+			w.want("what has left the window", false, w.decide(free, d("user=a")))
+			w.want("and no more", true, w.decide(1, d("user=a")))
+		}
+	}
 }
 
 // While the store is away a refund takes back what the agent has admitted last, and what

@@ -49,8 +49,9 @@ func (b Buckets) Charge(a *bucket.Ask, judged bucket.Verdict) bucket.Verdict {
 	}
 	d.earlier = max(d.earlier, b.perAgent(*a).Debt)
 	d.setLevel(b.Now, &v, balance.Capacity.Burst)
-	if d.sliding = a.Standing.Sliding; d.sliding {
-		d.log = d.log.Admit(b.Now, a.Standing.Rate.Per, a.Cost-v.Uncharged)
+	if a.Standing.Sliding {
+		d.window = a.Standing.Rate.Per
+		d.log = d.log.Admit(b.Now, d.window, a.Cost-v.Uncharged)
 	}
 	d.owed, d.config = min(d.owed+a.Cost-v.Uncharged, quota.MaxTokens), a.Standing.Config
 	return v
@@ -70,7 +71,7 @@ func (b Buckets) Refund(a bucket.Ask, judged bucket.Verdict) bucket.Verdict {
 	v := bucket.Judge(&a, balance, true)
 	v.Uncharged = a.Cost - whole
 	d.setLevel(b.Now, &v, balance.Capacity.Burst)
-	if d.sliding {
+	if d.window > 0 {
 		d.log = d.log.Refund(-a.Cost)
 	}
 	if d.owed += a.Cost; d.owed == 0 {

@@ -176,7 +176,7 @@ func (f *optimisticBucket) due(now quota.Micros, st *bucket.Standing) quota.Toke
 // lock.
 func (o *Outage) beginOptimisticCharges(charges []bucket.Charge, a *lease.Adoption, c Clocks, n int) []bucket.Charge {
 	for k, f := range o.optimistic.owing {
-		if len(charges) == n {
+		if len(charges) >= n {
 			break
 		}
 		_, l := a.Set.LimitOf(k)

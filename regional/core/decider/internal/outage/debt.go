@@ -17,9 +17,9 @@ type debt struct {
 	at       quota.Micros
 	burst    quota.Tokens // the largest burst the local bucket had
 	log      bucket.Log   // of a sliding window, in place of level and at
-	sliding  bool
-	config   uint64 // the newer rules that counted it, 0 for those that the region has adopted
-	charging bool   // it is on its way to the store
+	window   quota.Micros // the length of a sliding window, otherwise 0
+	config   uint64       // the newer rules that counted it, 0 for those that the region has adopted
+	charging bool         // it is on its way to the store
 	// earlier is this agent's part of how far below zero the store's bucket may have been when the outage began. unused
 	// is the refill that has overflowed the local bucket since, up to earlier: it would have repaid that overdraft.
 	earlier, unused quota.Tokens
@@ -38,12 +38,30 @@ func (d *debt) setLevel(now quota.Micros, v *bucket.Verdict, burst quota.Tokens)
 	d.at = max(d.at, now-v.Unspent) // a request that has waited for the store can be older than the last one
 }
 
-// due returns what the store must be charged. For a sliding window, that is the most that the agent can have admitted within one window.
-func (d *debt) due() quota.Tokens {
-	if d.sliding {
-		return min(d.owed, d.burst)
+// slidingParts is into how many parts the debt of a sliding window is divided by age. Each costs the store a charge. A
+// slot is free late by up to one part, and the leader's tally of the next outage lacks these slots.
+const slidingParts = 16
+
+// due returns what the store must be charged. For a sliding window, that is what is still inside the window, the oldest
+// first. Each part has the age of its youngest admission.
+func (d *debt) due(now quota.Micros, k quota.Key, st bucket.Standing) (charges []bucket.Charge) {
+	if d.window == 0 {
+		return []bucket.Charge{{Key: k, Tokens: d.owed, Standing: st}}
 	}
-	return d.owed
+	partOf := func(age quota.Micros) quota.Micros { return age * slidingParts / d.window }
+	for _, e := range d.log {
+		age := max(0, minAge(now, e.At))
+		if age >= d.window {
+			continue
+		}
+		if len(charges) == 0 || partOf(charges[len(charges)-1].Age) != partOf(age) {
+			charges = append(charges, bucket.Charge{Key: k, Standing: st})
+		}
+		last := &charges[len(charges)-1]
+		last.Tokens += e.Cost
+		last.Age = age
+	}
+	return charges
 }
 
 // tooEarly reports whether a debt must wait, because its key exists only in rules that the region has not adopted yet.
@@ -107,7 +125,7 @@ func (o *Outage) Reduce(now time.Duration, renewed quota.Micros) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, d := range o.debts {
-		if !d.charging && !d.sliding && minAge(quota.MicrosOf(now), d.since) <= renewed {
+		if !d.charging && d.window == 0 && minAge(quota.MicrosOf(now), d.since) <= renewed {
 			d.owed = min(d.owed, max(0, d.burst-d.level)+d.earlier-d.unused)
 		}
 	}
@@ -128,20 +146,27 @@ type Clocks struct {
 	Store, Wall quota.Micros
 }
 
-// BeginCharges returns the charges for up to n debts, which do not change until EndCharges. a is what the region has
-// adopted.
+// BeginCharges returns the charges of some debts, which do not change until EndCharges. It takes no further debt once
+// it has n charges. a is what the region has adopted.
 func (o *Outage) BeginCharges(a *lease.Adoption, c Clocks, n int) []bucket.Charge {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	var charges []bucket.Charge
 	for k, d := range o.debts {
-		if len(charges) == n {
+		if len(charges) >= n {
 			break
 		}
-		if !d.charging && !d.tooEarly(k, a) {
-			d.charging = true
-			charges = append(charges, bucket.Charge{Key: k, Tokens: d.due(), Standing: a.StandingAt(k, c.Store, c.Wall)})
+		if d.charging || d.tooEarly(k, a) {
+			continue
 		}
+		due := d.due(quota.MicrosOf(c.Mono), k, a.StandingAt(k, c.Store, c.Wall))
+		if len(due) == 0 {
+			delete(o.debts, k)
+			o.updateHasDebts()
+			continue
+		}
+		d.charging = true
+		charges = append(charges, due...)
 	}
 	return o.beginOptimisticCharges(charges, a, c, n)
 }
@@ -150,7 +175,10 @@ func (o *Outage) BeginCharges(a *lease.Adoption, c Clocks, n int) []bucket.Charg
 func (o *Outage) EndCharges(charges []bucket.Charge, charged bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	for _, c := range charges {
+	for i, c := range charges {
+		if i > 0 && charges[i-1].Key == c.Key {
+			continue // another part of the same debt
+		}
 		if d := o.debts[c.Key]; d == nil || !d.charging {
 			o.endOptimisticCharge(c.Key, o.optimistic.owing[c.Key], charged)
 			continue
