@@ -40,6 +40,8 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 		w.count("denials of steady customers whose limit is charged for repeated messages")
 	case w.endsShortenedSleep():
 		w.count("denials of steady customers at the end of a shortened sleep of shares")
+	case took >= shortestWait && c.mayOutwaitAdvice(a, sentAt):
+		w.count("denials of steady customers who have just moved far from the leader")
 	case took >= shortestWait && c.outlasted <= c.judged/oneInOutlasted:
 		c.outlasted++
 		w.count("charges of steady customers that outlast their wait")
@@ -50,6 +52,16 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 	if took > 0 {
 		c.deniedAt = w.loop.Now()
 	}
+}
+
+// mayOutwaitAdvice reports whether a request's wait may end before its agent can use the tokens that the customer has
+// left behind, in the first second of an outage. Under several limits, that takes up to four round trips in a row: one
+// limit's charge, the open sync, the sync whose answer says that another limit's tokens are stranded, and their charge.
+func (c *steadyCustomer) mayOutwaitAdvice(a *agent, sentAt quota.Micros) bool {
+	const roundTrips = 4
+	w := c.region.w
+	hasJustMoved := a.region != c.region && sentAt < c.region.knownDownAt+quota.Second
+	return hasJustMoved && len(c.request.Descriptors) > 1 && roundTrips*w.longestRoundTrip() > w.chargeWait()
 }
 
 // hasUnsettledNeighbour reports whether another region has had a failure of its store shortly before some time or
@@ -99,10 +111,20 @@ func (c *steadyCustomer) isPromised() bool {
 }
 
 // chargesOutlastWaits reports whether a charge that goes to the leader, and on to another region, can take longer than
-// a request waits. That wait grows with the round trip.
+// a request waits.
 func (w *World) chargesOutlastWaits() bool {
-	network, log := w.plan.Faults.Network, w.plan.Faults.Log
-	roundTrip := 2 * (network.Delay + network.Jitter)
+	log := w.plan.Faults.Log
+	roundTrip := w.longestRoundTrip()
 	longestCharge := roundTrip + max(roundTrip, 2*(log.Commit+log.CommitJitter))
-	return storeWait+longestCharge > min(shortestWait+8*network.Delay, longestWait)
+	return storeWait+longestCharge > w.chargeWait()
+}
+
+func (w *World) longestRoundTrip() quota.Micros {
+	network := w.plan.Faults.Network
+	return 2 * (network.Delay + network.Jitter)
+}
+
+// chargeWait returns how long a request waits at least. That grows with the round trip.
+func (w *World) chargeWait() quota.Micros {
+	return min(shortestWait+8*w.plan.Faults.Network.Delay, longestWait)
 }

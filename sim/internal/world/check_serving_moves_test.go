@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/workload"
@@ -146,6 +147,37 @@ func TestAClientWhoMovesGetsNoWindowTwice(t *testing.T) {
 			if have > 1200+20 || approved < 20 {
 				t.Errorf("%s, %v: have %d requests and %d approvals, want about 1,200", algorithm, outage, have, approved)
 			}
+		}
+	}
+}
+
+// Each customer has had their one charge that outlasts its wait.
+func TestServingExcusesOnlyTheFirstSecondOfADistantMove(t *testing.T) {
+	const far, near = 120 * millisecond, 40 * millisecond
+	for _, tt := range []struct {
+		reason             string
+		asks               string
+		limits             int
+		delay, after, took quota.Micros
+		want               string
+	}{
+		{"they have just moved", "eu", 2, far, 200 * millisecond, longestWait, ""},
+		{"a second later", "eu", 2, far, quota.Second, longestWait, "Serving"},
+		{"at home", "us", 2, far, 200 * millisecond, longestWait, "Serving"},
+		{"one limit", "eu", 1, far, 200 * millisecond, longestWait, "Serving"},
+		{"near the leader", "eu", 2, near, 200 * millisecond, longestWait, "Serving"},
+		{"before the end of the wait", "eu", 2, far, 200 * millisecond, 300 * millisecond, "Serving"},
+	} {
+		p := servingPlan(smallLimits["2 a second"], 2, 1, quota.Second)
+		p.Faults.Network.Delay = tt.delay
+		w := begun(t, p)
+		sentAt := w.loop.Now() - tt.took
+		c := &steadyCustomer{region: w.region("us"), outlasted: 1}
+		c.request.Descriptors = make([]enforce.Descriptor, tt.limits)
+		c.region.knownDownAt = sentAt - tt.after
+		c.judge(w.region(tt.asks).agents[0], sentAt, false)
+		if have := broken(w); have != tt.want {
+			t.Errorf("%s: have %q broken, want %q", tt.reason, have, tt.want)
 		}
 	}
 }

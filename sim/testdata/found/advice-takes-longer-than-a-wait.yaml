@@ -1,0 +1,228 @@
+name: "random world"
+about: "in the first second of an outage, a moved customer's two limits need more round trips than a request waits"
+seed: 872002651
+rules: |
+  domain: api
+  descriptors:
+    - {key: client, rate_limit: {unit: second, requests_per_unit: 20, quota: {algorithm: token_bucket, standing_share: 0.9, weights: {ap: 4, eu: 1}, burst: 40}}}
+  ---
+  domain: tenants
+  descriptors:
+    - {key: user, rate_limit: {unit: second, requests_per_unit: 2}}
+    - {key: tenant, rate_limit: {unit: second, requests_per_unit: 32, quota: {algorithm: sliding_window_log}}}
+keys:
+  - {domain: api, descriptor: {client: ann}}
+  - {domain: api, descriptor: {client: bob}}
+regions:
+  - {name: ap, weight: 3, agents: 11}
+  - {name: eu, weight: 2, agents: 2}
+network: {delay: 75ms, jitter: 80ms}
+log: {commit: 1ms}
+faults: {outages: 10s}
+features:
+  - "a store that flaps"
+  - "agents that renew every second"
+  - "an outage of minutes"
+  - "callers who send in a row"
+  - "customers at half of their limits"
+  - "customers who move"
+  - "customers who share a limit"
+  - "on_store_failure by default"
+  - "only stores fail"
+  - "steady customers through outages"
+  - "store outages"
+  - "two agents in each region"
+  - "two agents without their store, by the default policy"
+  - "up to twelve agents in a region"
+  - "weights in a rule"
+settle: 5s
+duration: 4m48s
+served_from: 3m48s
+load:
+  - {region: ap, key: "client=ann", points: [[0s, 1], [5s, 1], [5s, 25], [7s, 25]], every: 7s, cost: [1, 3], in_a_row: 2, pause: 50µs}
+  - {region: ap, key: "client=bob", points: [[0s, 0.13333333333333333], [5s, 0.13333333333333333], [5s, 3.3333333333333335], [7s, 3.3333333333333335]], every: 7s, cost: [1, 3], in_a_row: 15, pause: 1.6ms}
+  - {region: eu, key: "client=ann", points: [[0s, 0.1111111111111111], [5s, 0.1111111111111111], [5s, 2.7777777777777777], [7s, 2.7777777777777777]], every: 7s, cost: [1, 15], in_a_row: 18, pause: 1.6ms}
+  - {region: eu, key: "client=bob", points: [[0s, 0.4], [5s, 0.4], [5s, 10], [7s, 10]], every: 7s, cost: [1, 15], in_a_row: 5, pause: 3.2ms}
+events:
+  - {at: 4.289565s, do: outage, region: ap}
+  - {at: 4.587641s, do: back, region: ap}
+  - {at: 4.823501s, do: outage, region: ap}
+  - {at: 5.193223s, do: back, region: ap}
+  - {at: 5.408915s, do: outage, region: ap}
+  - {at: 5.727508s, do: back, region: ap}
+  - {at: 5.921448s, do: outage, region: ap}
+  - {at: 6.247667s, do: back, region: ap}
+  - {at: 6.481757s, do: outage, region: ap}
+  - {at: 6.713878s, do: back, region: ap}
+  - {at: 6.925382s, do: outage, region: ap}
+  - {at: 7.293291s, do: back, region: ap}
+  - {at: 7.474443s, do: outage, region: ap}
+  - {at: 7.79898s, do: back, region: ap}
+  - {at: 7.972733s, do: outage, region: ap}
+  - {at: 8.316892s, do: back, region: ap}
+  - {at: 8.486991s, do: outage, region: ap}
+  - {at: 8.773295s, do: back, region: ap}
+  - {at: 8.926329s, do: outage, region: ap}
+  - {at: 9.160141s, do: back, region: ap}
+  - {at: 9.31285s, do: outage, region: ap}
+  - {at: 9.602524s, do: back, region: ap}
+  - {at: 9.793139s, do: outage, region: ap}
+  - {at: 10.10805s, do: back, region: ap}
+  - {at: 10.317993s, do: outage, region: ap}
+  - {at: 10.689003s, do: back, region: ap}
+  - {at: 10.850653s, do: outage, region: ap}
+  - {at: 11.201822s, do: back, region: ap}
+  - {at: 11.391038s, do: outage, region: ap}
+  - {at: 11.730299s, do: back, region: ap}
+  - {at: 11.94815s, do: outage, region: ap}
+  - {at: 12.258534s, do: back, region: ap}
+  - {at: 12.445932s, do: outage, region: ap}
+  - {at: 12.685765s, do: back, region: ap}
+  - {at: 12.928873s, do: outage, region: ap}
+  - {at: 13.215148s, do: back, region: ap}
+  - {at: 13.461394s, do: outage, region: ap}
+  - {at: 13.765543s, do: back, region: ap}
+  - {at: 13.984773s, do: outage, region: ap}
+  - {at: 14.282707s, do: back, region: ap}
+  - {at: 14.483446s, do: outage, region: ap}
+  - {at: 14.811655s, do: back, region: ap}
+  - {at: 15.052776s, do: outage, region: ap}
+  - {at: 15.386167s, do: back, region: ap}
+  - {at: 15.594034s, do: outage, region: ap}
+  - {at: 15.940161s, do: back, region: ap}
+  - {at: 16.174928s, do: outage, region: ap}
+  - {at: 16.547647s, do: back, region: ap}
+  - {at: 16.737387s, do: outage, region: ap}
+  - {at: 17.052068s, do: back, region: ap}
+  - {at: 17.278107s, do: outage, region: ap}
+  - {at: 17.553327s, do: back, region: ap}
+  - {at: 17.738139s, do: outage, region: ap}
+  - {at: 18.08351s, do: back, region: ap}
+  - {at: 18.294929s, do: outage, region: ap}
+  - {at: 18.594028s, do: back, region: ap}
+  - {at: 18.814057s, do: outage, region: ap}
+  - {at: 19.087152s, do: back, region: ap}
+  - {at: 19.267126s, do: outage, region: ap}
+  - {at: 19.629496s, do: back, region: ap}
+  - {at: 19.867405s, do: outage, region: ap}
+  - {at: 20.195462s, do: back, region: ap}
+  - {at: 20.380642s, do: outage, region: ap}
+  - {at: 20.692637s, do: back, region: ap}
+  - {at: 20.899811s, do: outage, region: ap}
+  - {at: 21.127118s, do: back, region: ap}
+  - {at: 21.315206s, do: outage, region: ap}
+  - {at: 21.553673s, do: back, region: ap}
+  - {at: 21.710418s, do: outage, region: ap}
+  - {at: 21.999809s, do: back, region: ap}
+  - {at: 22.188592s, do: outage, region: ap}
+  - {at: 22.443968s, do: back, region: ap}
+  - {at: 22.6168s, do: outage, region: ap}
+  - {at: 22.945065s, do: back, region: ap}
+  - {at: 23.09993s, do: outage, region: ap}
+  - {at: 23.4258s, do: back, region: ap}
+  - {at: 23.598891s, do: outage, region: ap}
+  - {at: 23.860385s, do: back, region: ap}
+  - {at: 24.03172s, do: outage, region: ap}
+  - {at: 24.32541s, do: back, region: ap}
+  - {at: 24.566191s, do: outage, region: ap}
+  - {at: 24.892665s, do: back, region: ap}
+  - {at: 25.123057s, do: outage, region: ap}
+  - {at: 25.374209s, do: back, region: ap}
+  - {at: 25.545444s, do: outage, region: ap}
+  - {at: 25.806309s, do: back, region: ap}
+  - {at: 25.969397s, do: outage, region: ap}
+  - {at: 26.332113s, do: back, region: ap}
+  - {at: 26.565345s, do: outage, region: ap}
+  - {at: 26.886089s, do: back, region: ap}
+  - {at: 27.081406s, do: outage, region: ap}
+  - {at: 27.435074s, do: back, region: ap}
+  - {at: 27.606508s, do: outage, region: ap}
+  - {at: 27.844636s, do: back, region: ap}
+  - {at: 27.997736s, do: outage, region: ap}
+  - {at: 28.358588s, do: back, region: ap}
+  - {at: 28.594343s, do: outage, region: ap}
+  - {at: 28.943752s, do: back, region: ap}
+  - {at: 29.130763s, do: outage, region: ap}
+  - {at: 29.49652s, do: back, region: ap}
+  - {at: 29.716726s, do: outage, region: ap}
+  - {at: 30.04981s, do: back, region: ap}
+  - {at: 30.243564s, do: outage, region: ap}
+  - {at: 30.504663s, do: back, region: ap}
+  - {at: 30.746733s, do: outage, region: ap}
+  - {at: 31.04546s, do: back, region: ap}
+  - {at: 31.235996s, do: outage, region: ap}
+  - {at: 31.525469s, do: back, region: ap}
+  - {at: 31.724367s, do: outage, region: ap}
+  - {at: 32.031632s, do: back, region: ap}
+  - {at: 32.275514s, do: outage, region: ap}
+  - {at: 32.554949s, do: back, region: ap}
+  - {at: 32.74923s, do: outage, region: ap}
+  - {at: 32.996326s, do: back, region: ap}
+  - {at: 33.149905s, do: outage, region: ap}
+  - {at: 33.460606s, do: back, region: ap}
+  - {at: 33.644518s, do: outage, region: ap}
+  - {at: 33.93835s, do: back, region: ap}
+  - {at: 34.127741s, do: outage, region: ap}
+  - {at: 34.497473s, do: back, region: ap}
+  - {at: 34.687008s, do: outage, region: ap}
+  - {at: 34.973698s, do: back, region: ap}
+  - {at: 35.144726s, do: outage, region: ap}
+  - {at: 35.377731s, do: back, region: ap}
+  - {at: 35.549292s, do: outage, region: ap}
+  - {at: 35.841691s, do: back, region: ap}
+  - {at: 36.015056s, do: outage, region: ap}
+  - {at: 36.271861s, do: back, region: ap}
+  - {at: 36.493281s, do: outage, region: ap}
+  - {at: 36.745823s, do: back, region: ap}
+  - {at: 36.949785s, do: outage, region: ap}
+  - {at: 37.309041s, do: back, region: ap}
+  - {at: 37.48212s, do: outage, region: ap}
+  - {at: 37.852797s, do: back, region: ap}
+  - {at: 38.070714s, do: outage, region: ap}
+  - {at: 38.335544s, do: back, region: ap}
+  - {at: 38.502558s, do: outage, region: ap}
+  - {at: 38.78826s, do: back, region: ap}
+  - {at: 38.938896s, do: outage, region: ap}
+  - {at: 39.23647s, do: back, region: ap}
+  - {at: 39.449788s, do: outage, region: ap}
+  - {at: 39.819522s, do: back, region: ap}
+  - {at: 39.990941s, do: outage, region: ap}
+  - {at: 40.284892s, do: back, region: ap}
+  - {at: 40.462119s, do: outage, region: ap}
+  - {at: 40.694419s, do: back, region: ap}
+  - {at: 40.847972s, do: outage, region: ap}
+  - {at: 41.201108s, do: back, region: ap}
+  - {at: 41.437469s, do: outage, region: ap}
+  - {at: 41.760963s, do: back, region: ap}
+  - {at: 41.978517s, do: outage, region: ap}
+  - {at: 42.212401s, do: back, region: ap}
+  - {at: 42.402019s, do: outage, region: ap}
+  - {at: 42.740701s, do: back, region: ap}
+  - {at: 42.918098s, do: outage, region: ap}
+  - {at: 43.186294s, do: back, region: ap}
+  - {at: 43.410089s, do: outage, region: ap}
+  - {at: 43.677513s, do: back, region: ap}
+  - {at: 43.868008s, do: outage, region: ap}
+  - {at: 44.121939s, do: back, region: ap}
+  - {at: 44.350381s, do: outage, region: ap}
+  - {at: 44.650114s, do: back, region: ap}
+  - {at: 44.823081s, do: outage, region: ap}
+  - {at: 45.089507s, do: back, region: ap}
+  - {at: 45.286527s, do: outage, region: ap}
+  - {at: 45.589304s, do: back, region: ap}
+  - {at: 45.82053s, do: outage, region: ap}
+  - {at: 46.053917s, do: back, region: ap}
+  - {at: 46.234866s, do: outage, region: ap}
+  - {at: 46.505484s, do: back, region: ap}
+  - {at: 46.694801s, do: outage, region: ap}
+  - {at: 46.92063s, do: back, region: ap}
+  - {at: 47.105074s, do: outage, region: ap}
+  - {at: 47.419478s, do: back, region: ap}
+  - {at: 8.096238s, do: outage, region: ap}
+  - {at: 2m8.096238s, do: back, region: ap}
+heal: 2m48s
+final:
+  - {region: eu, key: "client=ann", steady: 5}
+  - {region: ap, key: "client=ann", steady: 5}
+  - {region: eu, key: "client=bob", steady: 5}
+  - {region: ap, key: "client=bob", steady: 5}
