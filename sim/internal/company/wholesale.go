@@ -37,6 +37,9 @@ type wholesaler struct {
 // wholesaleInvoice is a period's charges less the corrections that came in it, and its unplaced refunds.
 type wholesaleInvoice struct{ net, unplaced int64 }
 
+// mayHideUnplaced reports whether unplaced has reached the amount at which it stops before cluster version 16.
+func (i wholesaleInvoice) mayHideUnplaced() bool { return i.unplaced >= int64(enforce.MaxCost) }
+
 const (
 	wholesaleMeter = "bytes"
 	wholesalePlan  = "traffic"
@@ -64,6 +67,10 @@ func (c *Company) signUpWholesalers() {
 }
 
 func (w *wholesaler) key() quota.Key { return quota.Key("firm|" + w.rule + "=" + wholesaleName) }
+
+func (w *wholesaler) invoices() []wholesaleInvoice {
+	return append(slices.Collect(maps.Values(w.closed)), w.running)
+}
 
 // serveWholesale sends a burst of calls to one region.
 func (c *Company) serveWholesale() {
@@ -178,7 +185,7 @@ func (c *Company) checkWholesale() {
 			continue
 		}
 		var net, unplaced int64
-		for _, invoice := range append(slices.Collect(maps.Values(w.closed)), w.running) {
+		for _, invoice := range w.invoices() {
 			net += invoice.net
 			unplaced += invoice.unplaced
 			if invoice.net >= hugePeriod {
@@ -199,6 +206,10 @@ func (c *Company) checkWholesale() {
 
 // excuseUnplaced returns how much of a wholesaler's unplaced refunds may be missing from their invoices.
 func (c *Company) excuseUnplaced(w *wholesaler, unplaced int64) int64 {
+	if w.narrowRefunds > 0 && slices.ContainsFunc(w.invoices(), wholesaleInvoice.mayHideUnplaced) {
+		c.tolerances.Apply(tolerance.NarrowRefund, w.key())
+		unplaced += w.narrowRefunds
+	}
 	if c.clock.Wall()-w.firstCall > keepsInvoicesFor {
 		return unplaced
 	}
