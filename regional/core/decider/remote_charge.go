@@ -178,8 +178,8 @@ func (t *task) remedyFor(it *item) remedy {
 	if it.advice == quota.AdviseDeny && holdsRequest {
 		return noRemedy
 	}
-	pending, isUp := t.e.remote.client.Pending(it.ask.Key)
-	if !isUp || !t.mayWait || t.prefersLease(it) {
+	pending, isFaster := t.e.remote.client.Pending(it.ask.Key)
+	if !isFaster || !t.mayWait || t.prefersLease(it) {
 		return byLease
 	}
 	mayFind := it.mayFind(pending+it.ask.Cost, t.e.view.Load().RoundTrip)

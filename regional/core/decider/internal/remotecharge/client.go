@@ -41,11 +41,21 @@ type Client struct {
 	byKey      map[quota.Key]keyLoad
 	byRule     map[string]int
 	unsent     []*Charge
-	// isUp is false after a broken stream, a refused sync or an unanswered charge, until the next sync or result.
-	isUp bool
+	leader     leaderState
 	// results counts the results that have come.
 	results uint64
 }
+
+// leaderState is what an agent expects of a charge. The next sync or result makes it leaderUp again.
+type leaderState uint8
+
+const (
+	// leaderDown follows a broken stream, a refused sync, or a charge during which no result has come.
+	leaderDown leaderState = iota
+	// leaderSlow follows any other unanswered charge, if leases arrive. Only requests that can get none make charges.
+	leaderSlow
+	leaderUp
+)
 
 // keyLoad is the sum of a key's open charges.
 type keyLoad struct {
@@ -75,18 +85,24 @@ func NewClient(process uint64) *Client {
 func (c *Client) SetUp(isUp bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.isUp = isUp
+	c.leader = leaderDown
+	if isUp {
+		c.leader = leaderUp
+	}
 }
 
-// NoteUnanswered says that a request has stopped waiting for a charge. The leader then counts as down, so that other
-// requests wait for leases instead. Unless leasesArrive, they have no such choice. Then a charge counts only if it has
-// had enough time, and no other result has come meanwhile.
+// NoteUnanswered says that a request has stopped waiting for a charge. If leasesArrive, other requests then wait for
+// those instead. But the store may fail next, and leave them no such choice. So the leader counts as down only if the
+// charge has had enough time, and no other result has come meanwhile.
 func (c *Client) NoteUnanswered(now time.Duration, charge *Charge, enough time.Duration, leasesArrive bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isSilent := now-charge.askedAt >= enough && c.results == charge.resultsBefore
-	if isSilent || leasesArrive {
-		c.isUp = false
+	switch {
+	case isSilent:
+		c.leader = leaderDown
+	case leasesArrive:
+		c.leader = min(c.leader, leaderSlow)
 	}
 }
 
@@ -94,14 +110,14 @@ func (c *Client) NoteUnanswered(now time.Duration, charge *Charge, enough time.D
 func (c *Client) IsUp() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.isUp
+	return c.leader != leaderDown
 }
 
-// Pending returns the costs of a key's open charges, and whether the leader answers.
-func (c *Client) Pending(k quota.Key) (tokens quota.Tokens, isUp bool) {
+// Pending returns the costs of a key's open charges, and whether a further one is faster than a lease.
+func (c *Client) Pending(k quota.Key) (tokens quota.Tokens, isFaster bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.byKey[k].tokens, c.isUp
+	return c.byKey[k].tokens, c.leader == leaderUp
 }
 
 // Order is a charge that a request wants to make.
@@ -161,7 +177,7 @@ func (c *Client) Unsent(now time.Duration) (all []quota.RemoteCharge) {
 func (c *Client) Answer(res quota.ChargeResult) *Charge {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.isUp = true
+	c.leader = leaderUp
 	c.results++
 	charge := c.open[res.ID]
 	if charge == nil {

@@ -193,8 +193,11 @@ func TestAnUnansweredChargeStopsOthersOnlyIfLeasesArrive(t *testing.T) {
 		c.SetUp(true)
 		charge := c.openOne(0, "user", chargeFor("ann"))
 		c.NoteUnanswered(100*time.Millisecond, charge, time.Second, leasesArrive)
-		if c.IsUp() == leasesArrive {
-			t.Errorf("leases arrive: %v, and the leader is up: %v", leasesArrive, c.IsUp())
+		if _, isFaster := c.Pending("ann"); isFaster == leasesArrive {
+			t.Errorf("leases arrive: %v, and a charge is faster: %v", leasesArrive, isFaster)
+		}
+		if !c.IsUp() {
+			t.Errorf("leases arrive: %v, and a request without a session makes no charge", leasesArrive)
 		}
 	}
 }

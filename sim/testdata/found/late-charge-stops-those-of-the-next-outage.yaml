@@ -1,0 +1,205 @@
+name: "random world"
+about: "a charge in a session is answered late, so the agent takes the leader for down when its store fails again"
+seed: 872002979
+rules: |
+  domain: api
+  descriptors:
+    - {key: client, rate_limits: [{name: first, unit: second, requests_per_unit: 20, quota: {algorithm: token_bucket, standing_share: 0.3, burst: 20}}, {name: second, unit: second, requests_per_unit: 20}]}
+keys:
+  - {domain: api, descriptor: {client: ann}}
+  - {domain: api, descriptor: {client: bob}}
+regions:
+  - {name: ap, weight: 1, agents: 12}
+log: {commit: 5ms}
+faults: {outages: 10s, lost_replies: 0.06937781176802386, nonsense: 0.005}
+features:
+  - "a single region"
+  - "a store that flaps"
+  - "failovers to complete replicas"
+  - "lost replies of stores"
+  - "on_store_failure by default"
+  - "only stores fail"
+  - "planners that talk nonsense"
+  - "small limits in several regions"
+  - "steady customers through outages"
+  - "store outages"
+  - "two rates in a rule"
+  - "two small limits in a rule"
+  - "up to twelve agents in a region"
+wake_after: 35s
+settle: 0s
+duration: 48s
+load:
+  - {region: ap, key: "client=ann", points: [[0s, 10], [10s, 10], [10s, 80], [10.25s, 80]], every: 10.25s}
+  - {region: ap, key: "client=bob", points: [[0s, 30], [10s, 30], [10s, 80], [10.25s, 80]], every: 10.25s, cost: [1, 3]}
+events:
+  - {at: 4.838055s, do: outage, region: ap}
+  - {at: 5.183535s, do: back, region: ap}
+  - {at: 5.388036s, do: outage, region: ap}
+  - {at: 5.736964s, do: back, region: ap}
+  - {at: 5.929754s, do: outage, region: ap}
+  - {at: 6.210892s, do: back, region: ap}
+  - {at: 6.454485s, do: outage, region: ap}
+  - {at: 6.797937s, do: back, region: ap}
+  - {at: 7.018731s, do: outage, region: ap}
+  - {at: 7.311676s, do: back, region: ap}
+  - {at: 7.46243s, do: outage, region: ap}
+  - {at: 7.72947s, do: back, region: ap}
+  - {at: 7.89686s, do: outage, region: ap}
+  - {at: 8.139651s, do: back, region: ap}
+  - {at: 8.360634s, do: outage, region: ap}
+  - {at: 8.669294s, do: back, region: ap}
+  - {at: 8.873741s, do: outage, region: ap}
+  - {at: 9.220132s, do: back, region: ap}
+  - {at: 9.40663s, do: outage, region: ap}
+  - {at: 9.776708s, do: back, region: ap}
+  - {at: 9.975931s, do: outage, region: ap}
+  - {at: 10.344094s, do: back, region: ap}
+  - {at: 10.579648s, do: outage, region: ap}
+  - {at: 10.80686s, do: back, region: ap}
+  - {at: 11.025267s, do: outage, region: ap}
+  - {at: 11.316474s, do: back, region: ap}
+  - {at: 11.480865s, do: outage, region: ap}
+  - {at: 11.72972s, do: back, region: ap}
+  - {at: 11.911393s, do: outage, region: ap}
+  - {at: 12.281942s, do: back, region: ap}
+  - {at: 12.492225s, do: outage, region: ap}
+  - {at: 12.828024s, do: back, region: ap}
+  - {at: 13.021818s, do: outage, region: ap}
+  - {at: 13.315726s, do: back, region: ap}
+  - {at: 13.550076s, do: outage, region: ap}
+  - {at: 13.776779s, do: back, region: ap}
+  - {at: 14.011558s, do: outage, region: ap}
+  - {at: 14.383369s, do: back, region: ap}
+  - {at: 14.610035s, do: outage, region: ap}
+  - {at: 14.9754s, do: back, region: ap}
+  - {at: 15.193167s, do: outage, region: ap}
+  - {at: 15.510912s, do: back, region: ap}
+  - {at: 15.686124s, do: outage, region: ap}
+  - {at: 16.056306s, do: back, region: ap}
+  - {at: 16.206843s, do: outage, region: ap}
+  - {at: 16.541338s, do: back, region: ap}
+  - {at: 16.713654s, do: outage, region: ap}
+  - {at: 16.967218s, do: back, region: ap}
+  - {at: 17.161258s, do: outage, region: ap}
+  - {at: 17.416757s, do: back, region: ap}
+  - {at: 17.588341s, do: outage, region: ap}
+  - {at: 17.850946s, do: back, region: ap}
+  - {at: 18.020064s, do: outage, region: ap}
+  - {at: 18.343751s, do: back, region: ap}
+  - {at: 18.526944s, do: outage, region: ap}
+  - {at: 18.901903s, do: back, region: ap}
+  - {at: 19.151478s, do: outage, region: ap}
+  - {at: 19.445309s, do: back, region: ap}
+  - {at: 19.657128s, do: outage, region: ap}
+  - {at: 19.922239s, do: back, region: ap}
+  - {at: 20.076575s, do: outage, region: ap}
+  - {at: 20.431507s, do: back, region: ap}
+  - {at: 20.636501s, do: outage, region: ap}
+  - {at: 20.876809s, do: back, region: ap}
+  - {at: 21.071839s, do: outage, region: ap}
+  - {at: 21.43457s, do: back, region: ap}
+  - {at: 21.675202s, do: outage, region: ap}
+  - {at: 22.029958s, do: back, region: ap}
+  - {at: 22.180541s, do: outage, region: ap}
+  - {at: 22.540622s, do: back, region: ap}
+  - {at: 22.732533s, do: outage, region: ap}
+  - {at: 23.017151s, do: back, region: ap}
+  - {at: 23.258839s, do: outage, region: ap}
+  - {at: 23.569021s, do: back, region: ap}
+  - {at: 23.807606s, do: outage, region: ap}
+  - {at: 24.180565s, do: back, region: ap}
+  - {at: 24.386155s, do: outage, region: ap}
+  - {at: 24.657374s, do: back, region: ap}
+  - {at: 24.836841s, do: outage, region: ap}
+  - {at: 25.113873s, do: back, region: ap}
+  - {at: 25.340245s, do: outage, region: ap}
+  - {at: 25.622224s, do: back, region: ap}
+  - {at: 25.870297s, do: outage, region: ap}
+  - {at: 26.222619s, do: back, region: ap}
+  - {at: 26.401935s, do: outage, region: ap}
+  - {at: 26.667811s, do: back, region: ap}
+  - {at: 26.857227s, do: outage, region: ap}
+  - {at: 27.113219s, do: back, region: ap}
+  - {at: 27.344214s, do: outage, region: ap}
+  - {at: 27.688875s, do: back, region: ap}
+  - {at: 27.933539s, do: outage, region: ap}
+  - {at: 28.222246s, do: back, region: ap}
+  - {at: 28.471514s, do: outage, region: ap}
+  - {at: 28.846364s, do: back, region: ap}
+  - {at: 29.001475s, do: outage, region: ap}
+  - {at: 29.28227s, do: back, region: ap}
+  - {at: 29.524318s, do: outage, region: ap}
+  - {at: 29.795791s, do: back, region: ap}
+  - {at: 29.954126s, do: outage, region: ap}
+  - {at: 30.228702s, do: back, region: ap}
+  - {at: 30.39498s, do: outage, region: ap}
+  - {at: 30.685277s, do: back, region: ap}
+  - {at: 30.880463s, do: outage, region: ap}
+  - {at: 31.210649s, do: back, region: ap}
+  - {at: 31.375651s, do: outage, region: ap}
+  - {at: 31.724863s, do: back, region: ap}
+  - {at: 31.897251s, do: outage, region: ap}
+  - {at: 32.176665s, do: back, region: ap}
+  - {at: 32.414247s, do: outage, region: ap}
+  - {at: 32.726932s, do: back, region: ap}
+  - {at: 32.889779s, do: outage, region: ap}
+  - {at: 33.198495s, do: back, region: ap}
+  - {at: 33.366401s, do: outage, region: ap}
+  - {at: 33.713623s, do: back, region: ap}
+  - {at: 33.873597s, do: outage, region: ap}
+  - {at: 34.243443s, do: back, region: ap}
+  - {at: 34.43366s, do: outage, region: ap}
+  - {at: 34.691208s, do: back, region: ap}
+  - {at: 34.861183s, do: outage, region: ap}
+  - {at: 35.165818s, do: back, region: ap}
+  - {at: 35.323287s, do: outage, region: ap}
+  - {at: 35.613785s, do: back, region: ap}
+  - {at: 35.827964s, do: outage, region: ap}
+  - {at: 36.15958s, do: back, region: ap}
+  - {at: 36.36473s, do: outage, region: ap}
+  - {at: 36.725814s, do: back, region: ap}
+  - {at: 36.946487s, do: outage, region: ap}
+  - {at: 37.191158s, do: back, region: ap}
+  - {at: 37.396135s, do: outage, region: ap}
+  - {at: 37.760995s, do: back, region: ap}
+  - {at: 37.989545s, do: outage, region: ap}
+  - {at: 38.226596s, do: back, region: ap}
+  - {at: 38.397987s, do: outage, region: ap}
+  - {at: 38.740486s, do: back, region: ap}
+  - {at: 38.90369s, do: outage, region: ap}
+  - {at: 39.231212s, do: back, region: ap}
+  - {at: 39.391528s, do: outage, region: ap}
+  - {at: 39.663648s, do: back, region: ap}
+  - {at: 39.891969s, do: outage, region: ap}
+  - {at: 40.129061s, do: back, region: ap}
+  - {at: 40.293472s, do: outage, region: ap}
+  - {at: 40.589026s, do: back, region: ap}
+  - {at: 40.739054s, do: outage, region: ap}
+  - {at: 41.017161s, do: back, region: ap}
+  - {at: 41.230794s, do: outage, region: ap}
+  - {at: 41.597119s, do: back, region: ap}
+  - {at: 41.787068s, do: outage, region: ap}
+  - {at: 42.156819s, do: back, region: ap}
+  - {at: 42.404943s, do: outage, region: ap}
+  - {at: 42.631176s, do: back, region: ap}
+  - {at: 42.826722s, do: outage, region: ap}
+  - {at: 43.105568s, do: back, region: ap}
+  - {at: 43.343479s, do: outage, region: ap}
+  - {at: 43.689825s, do: back, region: ap}
+  - {at: 43.871706s, do: outage, region: ap}
+  - {at: 44.18691s, do: back, region: ap}
+  - {at: 44.433478s, do: outage, region: ap}
+  - {at: 44.706127s, do: back, region: ap}
+  - {at: 44.89256s, do: outage, region: ap}
+  - {at: 45.132264s, do: back, region: ap}
+  - {at: 45.356046s, do: outage, region: ap}
+  - {at: 45.638012s, do: back, region: ap}
+  - {at: 45.849967s, do: outage, region: ap}
+  - {at: 46.152119s, do: back, region: ap}
+  - {at: 46.346071s, do: outage, region: ap}
+  - {at: 46.61866s, do: back, region: ap}
+  - {at: 46.841348s, do: outage, region: ap}
+  - {at: 47.151554s, do: back, region: ap}
+  - {at: 47.376492s, do: outage, region: ap}
+  - {at: 47.747358s, do: back, region: ap}
