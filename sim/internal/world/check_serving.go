@@ -49,8 +49,12 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 		w.violate("Serving", "%s denies the customer %q at half of their limit, %v into an outage, after %v",
 			a.name, c.name, (sentAt - c.region.downSince).Duration(), took.Duration())
 	}
-	if took > 0 {
-		c.deniedAt = w.loop.Now()
+}
+
+// noteDenial takes any denial, because the agent also repeats one that the promise has not covered.
+func (c *steadyCustomer) noteDenial(sentAt quota.Micros) {
+	if now := c.region.w.loop.Now(); now > sentAt {
+		c.deniedAt = now
 	}
 }
 

@@ -151,6 +151,28 @@ func TestAClientWhoMovesGetsNoWindowTwice(t *testing.T) {
 	}
 }
 
+func TestServingExcusesOnlyTheImmediateRepeatOfADenial(t *testing.T) {
+	const interval = 200 * millisecond
+	for _, tt := range []struct {
+		reason        string
+		waited, later quota.Micros
+		want          string
+	}{
+		{"the next request", 150 * millisecond, 50 * millisecond, ""},
+		{"the one after it", 150 * millisecond, 50*millisecond + interval, "Serving"},
+		{"the repeat of a repeat", 0, 50 * millisecond, "Serving"},
+	} {
+		w := begun(t, servingPlan(smallLimits["2 a second"], 2, 1, quota.Second))
+		c := &steadyCustomer{region: w.region("us"), interval: interval}
+		c.noteDenial(w.loop.Now() - tt.waited)
+		w.loop.Run(w.loop.Now() + tt.later)
+		c.judge(c.region.agents[0], w.loop.Now(), false)
+		if have := broken(w); have != tt.want {
+			t.Errorf("%s: have %q broken, want %q", tt.reason, have, tt.want)
+		}
+	}
+}
+
 // Each customer has had their one charge that outlasts its wait.
 func TestServingExcusesOnlyTheFirstSecondOfADistantMove(t *testing.T) {
 	const far, near = 120 * millisecond, 40 * millisecond

@@ -35,7 +35,7 @@ type steadyCustomer struct {
 	servedSince quota.Micros
 	// judged counts their requests under the promise, and outlasted those that were denied after their whole wait.
 	judged, outlasted int
-	// deniedAt is when the last of those was denied after a wait. The agent repeats that denial for up to a second.
+	// deniedAt is when a request was last denied after a wait. The agent repeats that denial for up to a second.
 	deniedAt quota.Micros
 }
 
@@ -165,6 +165,9 @@ func (c *steadyCustomer) send() {
 		}
 		if isJudged && !w.hasOutageException() {
 			c.judge(a, sentAt, isServed)
+		}
+		if !isServed {
+			c.noteDenial(sentAt)
 		}
 	}
 	a.accept(call)

@@ -1,0 +1,226 @@
+name: "random world"
+about: "a moved client is denied just as their old region's store fails again, and the agent repeats that denial"
+seed: 873002026
+rules: |
+  domain: api
+  descriptors:
+    - {key: client, rate_limit: {unit: second, unit_multiplier: 4, requests_per_unit: 40, quota: {algorithm: sliding_window_log, standing_share: 0}}}
+  ---
+  domain: tenants
+  descriptors:
+    - {key: user, rate_limit: {unit: second, requests_per_unit: 2}}
+    - {key: tenant, rate_limit: {unit: second, requests_per_unit: 32, quota: {algorithm: token_bucket}}}
+keys:
+  - {domain: api, descriptor: {client: ann}}
+  - {domain: api, descriptor: {client: bob}}
+regions:
+  - {name: ap, weight: 3, agents: 1}
+  - {name: eu, weight: 2, agents: 1}
+  - {name: us, weight: 3, agents: 1}
+network: {delay: 75ms, jitter: 2ms}
+log: {jitter: 40ms}
+faults: {outages: 10s}
+features:
+  - "a store that flaps"
+  - "agents that renew every second"
+  - "customers who move"
+  - "customers who share a limit"
+  - "failovers to complete replicas"
+  - "idle regions"
+  - "on_store_failure by default"
+  - "only stores fail"
+  - "sliding windows"
+  - "steady customers through outages"
+  - "steady demand after the healing"
+  - "store outages"
+wake_after: 35s
+settle: 0s
+duration: 1m48s
+load:
+  - {region: ap, key: "client=ann", points: [[0s, 2], [5s, 2], [5s, 50], [5.5s, 50]], every: 5.5s, cost: [1, 3]}
+  - {region: eu, key: "client=ann", points: [[0s, 2], [5s, 2], [5s, 50], [5.5s, 50]], every: 5.5s, cost: [1, 3]}
+  - {region: eu, key: "client=bob", points: [[0s, 2], [5s, 2], [5s, 50], [5.5s, 50]], every: 5.5s, cost: [1, 3]}
+  - {region: us, key: "client=ann", points: [[0s, 2], [5s, 2], [5s, 50], [5.5s, 50]], every: 5.5s, cost: [1, 3]}
+  - {region: us, key: "client=bob", points: [[0s, 2], [5s, 2], [5s, 50], [5.5s, 50]], every: 5.5s, cost: [1, 3]}
+events:
+  - {at: 4.565988s, do: outage, region: ap}
+  - {at: 4.840243s, do: back, region: ap}
+  - {at: 5.08203s, do: outage, region: ap}
+  - {at: 5.329342s, do: back, region: ap}
+  - {at: 5.521286s, do: outage, region: ap}
+  - {at: 5.887933s, do: back, region: ap}
+  - {at: 6.060982s, do: outage, region: ap}
+  - {at: 6.38047s, do: back, region: ap}
+  - {at: 6.535335s, do: outage, region: ap}
+  - {at: 6.881005s, do: back, region: ap}
+  - {at: 7.053472s, do: outage, region: ap}
+  - {at: 7.372349s, do: back, region: ap}
+  - {at: 7.557844s, do: outage, region: ap}
+  - {at: 7.835163s, do: back, region: ap}
+  - {at: 8.027466s, do: outage, region: ap}
+  - {at: 8.273747s, do: back, region: ap}
+  - {at: 8.447355s, do: outage, region: ap}
+  - {at: 8.758484s, do: back, region: ap}
+  - {at: 8.927193s, do: outage, region: ap}
+  - {at: 9.246316s, do: back, region: ap}
+  - {at: 9.438555s, do: outage, region: ap}
+  - {at: 9.782215s, do: back, region: ap}
+  - {at: 9.952961s, do: outage, region: ap}
+  - {at: 10.228514s, do: back, region: ap}
+  - {at: 10.379926s, do: outage, region: ap}
+  - {at: 10.733371s, do: back, region: ap}
+  - {at: 10.92374s, do: outage, region: ap}
+  - {at: 11.14993s, do: back, region: ap}
+  - {at: 11.363304s, do: outage, region: ap}
+  - {at: 11.718273s, do: back, region: ap}
+  - {at: 11.954439s, do: outage, region: ap}
+  - {at: 12.181173s, do: back, region: ap}
+  - {at: 12.372919s, do: outage, region: ap}
+  - {at: 12.68305s, do: back, region: ap}
+  - {at: 12.884764s, do: outage, region: ap}
+  - {at: 13.247092s, do: back, region: ap}
+  - {at: 13.422481s, do: outage, region: ap}
+  - {at: 13.694754s, do: back, region: ap}
+  - {at: 13.895697s, do: outage, region: ap}
+  - {at: 14.153276s, do: back, region: ap}
+  - {at: 14.318525s, do: outage, region: ap}
+  - {at: 14.669804s, do: back, region: ap}
+  - {at: 14.833639s, do: outage, region: ap}
+  - {at: 15.10809s, do: back, region: ap}
+  - {at: 15.327943s, do: outage, region: ap}
+  - {at: 15.621384s, do: back, region: ap}
+  - {at: 15.786942s, do: outage, region: ap}
+  - {at: 16.032535s, do: back, region: ap}
+  - {at: 16.210275s, do: outage, region: ap}
+  - {at: 16.477838s, do: back, region: ap}
+  - {at: 16.645374s, do: outage, region: ap}
+  - {at: 17.002584s, do: back, region: ap}
+  - {at: 17.211568s, do: outage, region: ap}
+  - {at: 17.521366s, do: back, region: ap}
+  - {at: 17.764572s, do: outage, region: ap}
+  - {at: 18.038247s, do: back, region: ap}
+  - {at: 18.254338s, do: outage, region: ap}
+  - {at: 18.550089s, do: back, region: ap}
+  - {at: 18.744547s, do: outage, region: ap}
+  - {at: 19.024254s, do: back, region: ap}
+  - {at: 19.191542s, do: outage, region: ap}
+  - {at: 19.476807s, do: back, region: ap}
+  - {at: 19.724103s, do: outage, region: ap}
+  - {at: 19.974402s, do: back, region: ap}
+  - {at: 20.223968s, do: outage, region: ap}
+  - {at: 20.527026s, do: back, region: ap}
+  - {at: 20.687463s, do: outage, region: ap}
+  - {at: 21.058897s, do: back, region: ap}
+  - {at: 21.295596s, do: outage, region: ap}
+  - {at: 21.662794s, do: back, region: ap}
+  - {at: 21.821345s, do: outage, region: ap}
+  - {at: 22.180935s, do: back, region: ap}
+  - {at: 22.389389s, do: outage, region: ap}
+  - {at: 22.640489s, do: back, region: ap}
+  - {at: 22.846061s, do: outage, region: ap}
+  - {at: 23.194324s, do: back, region: ap}
+  - {at: 23.397147s, do: outage, region: ap}
+  - {at: 23.696716s, do: back, region: ap}
+  - {at: 23.870153s, do: outage, region: ap}
+  - {at: 24.231626s, do: back, region: ap}
+  - {at: 24.470864s, do: outage, region: ap}
+  - {at: 24.816964s, do: back, region: ap}
+  - {at: 24.973011s, do: outage, region: ap}
+  - {at: 25.240401s, do: back, region: ap}
+  - {at: 25.431517s, do: outage, region: ap}
+  - {at: 25.664869s, do: back, region: ap}
+  - {at: 25.87359s, do: outage, region: ap}
+  - {at: 26.133593s, do: back, region: ap}
+  - {at: 26.350319s, do: outage, region: ap}
+  - {at: 26.703575s, do: back, region: ap}
+  - {at: 26.92358s, do: outage, region: ap}
+  - {at: 27.259575s, do: back, region: ap}
+  - {at: 27.442378s, do: outage, region: ap}
+  - {at: 27.76553s, do: back, region: ap}
+  - {at: 27.99134s, do: outage, region: ap}
+  - {at: 28.287986s, do: back, region: ap}
+  - {at: 28.523914s, do: outage, region: ap}
+  - {at: 28.786572s, do: back, region: ap}
+  - {at: 28.967202s, do: outage, region: ap}
+  - {at: 29.296503s, do: back, region: ap}
+  - {at: 29.470715s, do: outage, region: ap}
+  - {at: 29.813437s, do: back, region: ap}
+  - {at: 29.985829s, do: outage, region: ap}
+  - {at: 30.289165s, do: back, region: ap}
+  - {at: 30.48388s, do: outage, region: ap}
+  - {at: 30.729705s, do: back, region: ap}
+  - {at: 30.885471s, do: outage, region: ap}
+  - {at: 31.249669s, do: back, region: ap}
+  - {at: 31.467356s, do: outage, region: ap}
+  - {at: 31.793914s, do: back, region: ap}
+  - {at: 32.002244s, do: outage, region: ap}
+  - {at: 32.348021s, do: back, region: ap}
+  - {at: 32.562172s, do: outage, region: ap}
+  - {at: 32.849147s, do: back, region: ap}
+  - {at: 33.067826s, do: outage, region: ap}
+  - {at: 33.304748s, do: back, region: ap}
+  - {at: 33.499625s, do: outage, region: ap}
+  - {at: 33.735939s, do: back, region: ap}
+  - {at: 33.966904s, do: outage, region: ap}
+  - {at: 34.248131s, do: back, region: ap}
+  - {at: 34.451278s, do: outage, region: ap}
+  - {at: 34.817252s, do: back, region: ap}
+  - {at: 35.011212s, do: outage, region: ap}
+  - {at: 35.289198s, do: back, region: ap}
+  - {at: 35.504323s, do: outage, region: ap}
+  - {at: 35.854954s, do: back, region: ap}
+  - {at: 36.066874s, do: outage, region: ap}
+  - {at: 36.324361s, do: back, region: ap}
+  - {at: 36.51504s, do: outage, region: ap}
+  - {at: 36.822274s, do: back, region: ap}
+  - {at: 37.036274s, do: outage, region: ap}
+  - {at: 37.27357s, do: back, region: ap}
+  - {at: 37.465954s, do: outage, region: ap}
+  - {at: 37.777871s, do: back, region: ap}
+  - {at: 37.96659s, do: outage, region: ap}
+  - {at: 38.272807s, do: back, region: ap}
+  - {at: 38.43412s, do: outage, region: ap}
+  - {at: 38.762391s, do: back, region: ap}
+  - {at: 38.919611s, do: outage, region: ap}
+  - {at: 39.274179s, do: back, region: ap}
+  - {at: 39.496887s, do: outage, region: ap}
+  - {at: 39.744287s, do: back, region: ap}
+  - {at: 39.899513s, do: outage, region: ap}
+  - {at: 40.129977s, do: back, region: ap}
+  - {at: 40.372961s, do: outage, region: ap}
+  - {at: 40.739643s, do: back, region: ap}
+  - {at: 40.972827s, do: outage, region: ap}
+  - {at: 41.220164s, do: back, region: ap}
+  - {at: 41.43681s, do: outage, region: ap}
+  - {at: 41.72237s, do: back, region: ap}
+  - {at: 41.894661s, do: outage, region: ap}
+  - {at: 42.138244s, do: back, region: ap}
+  - {at: 42.366922s, do: outage, region: ap}
+  - {at: 42.685546s, do: back, region: ap}
+  - {at: 42.861492s, do: outage, region: ap}
+  - {at: 43.18676s, do: back, region: ap}
+  - {at: 43.404519s, do: outage, region: ap}
+  - {at: 43.708393s, do: back, region: ap}
+  - {at: 43.930703s, do: outage, region: ap}
+  - {at: 44.181341s, do: back, region: ap}
+  - {at: 44.367545s, do: outage, region: ap}
+  - {at: 44.732838s, do: back, region: ap}
+  - {at: 44.959775s, do: outage, region: ap}
+  - {at: 45.197938s, do: back, region: ap}
+  - {at: 45.37242s, do: outage, region: ap}
+  - {at: 45.637024s, do: back, region: ap}
+  - {at: 45.803487s, do: outage, region: ap}
+  - {at: 46.083138s, do: back, region: ap}
+  - {at: 46.291237s, do: outage, region: ap}
+  - {at: 46.618579s, do: back, region: ap}
+  - {at: 46.774538s, do: outage, region: ap}
+  - {at: 47.112856s, do: back, region: ap}
+  - {at: 47.297094s, do: outage, region: ap}
+  - {at: 47.669578s, do: back, region: ap}
+heal: 48s
+final:
+  - {region: ap, key: "client=ann", steady: 1.9922788329684948}
+  - {region: ap, key: "client=bob", steady: 18.350045498854833}
+  - {region: eu, key: "client=ann", steady: 15.732624244269555}
+  - {region: eu, key: "client=bob", steady: 18.314601855893663}
+  - {region: us, key: "client=bob", steady: 16.636803255218823}
