@@ -35,6 +35,8 @@ type Planner struct {
 type peer struct {
 	// lastSeen is the time of the last call by an agent that reaches the store, or 0 if there was none in this term.
 	lastSeen quota.Micros
+	// lastSeenInBooks is the time of the books at that call, or the constant never.
+	lastSeenInBooks quota.Micros
 	// returnedAt is the time of its first call in this term, or of the first since it was last silent.
 	returnedAt quota.Micros
 	// leaving is true if the agent that sent the last batch is shutting down.
@@ -123,7 +125,7 @@ func NewPlanner() *Planner {
 func (p *Planner) peer(r *region) *peer {
 	pr := p.regions[r.name]
 	if pr == nil {
-		pr = new(peer)
+		pr = &peer{lastSeenInBooks: never}
 		p.regions[r.name] = pr
 		p.catchUp(r, pr)
 	}
@@ -131,16 +133,17 @@ func (p *Planner) peer(r *region) *peer {
 }
 
 // catchUp schedules the resending of hints that a region may have missed while it was silent, or before this term.
+// A batch that waits in a stalled log can be booked during the silence, after changes that its answer lacks.
 func (p *Planner) catchUp(r *region, pr *peer) {
 	for i := range pr.lines {
-		pr.lines[i].resendFrom = r.lines[i].at - resendMargin
+		pr.lines[i].resendFrom = min(r.lines[i].at, pr.lastSeenInBooks) - resendMargin
 		pr.lines[i].mark.resumed = false
 	}
 	p.sweeper.due = usage.All
 }
 
 // markSeen records a call from a region.
-func (p *Planner) markSeen(now quota.Micros, r *region) *peer {
+func (p *Planner) markSeen(now quota.Micros, b *Books, r *region) *peer {
 	pr := p.peer(r)
 	if pr.silent(now) {
 		p.catchUp(r, pr)
@@ -149,6 +152,7 @@ func (p *Planner) markSeen(now quota.Micros, r *region) *peer {
 		pr.returnedAt = now
 	}
 	pr.lastSeen = now
+	pr.lastSeenInBooks = b.now
 	return pr
 }
 
@@ -186,7 +190,7 @@ func (p *Planner) Receive(now, wall quota.Micros, b *Books, region string, req *
 	if len(req.Batches) == 0 {
 		return post
 	}
-	pr := p.markSeen(now, r)
+	pr := p.markSeen(now, b, r)
 	p.takeChanges(now, b)
 	pr.recovery.note(now, req)
 	if pr.leaving != req.Leaving {
@@ -379,7 +383,7 @@ func (p *Planner) Due(now quota.Micros, b *Books, region string) (due usage.Set,
 	if r == nil {
 		return 0, PollFor
 	}
-	pr := p.markSeen(now, r)
+	pr := p.markSeen(now, b, r)
 	if pr.mayOffer(now, r) {
 		pr.lines[usage.DeferredLine].urgent = true
 	}

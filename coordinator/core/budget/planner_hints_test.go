@@ -79,3 +79,25 @@ func TestADenialThatChangesThePlanReachesOtherRegions(t *testing.T) {
 		t.Errorf("us knows of a balance of %v, want 0", have)
 	}
 }
+
+// An amendment and a much later batch of us wait in a stalled log. When they are applied, us counts as silent.
+func TestABatchThatIsBookedDuringASilenceHidesNoEarlierChange(t *testing.T) {
+	strict := limit(100, "month", "algorithm: fixed_window, enforcement: strict")
+	w := newWorldAt(t, quota.NewestVersion, 1, strict, "eu", "us")
+	w.pass(2 * quota.Second)
+	us := w.site("us")
+	k := w.check(0, user("ann")).Key
+	m := &Amendment{At: began + w.now, Who: "billing", Changes: []Change{{Key: k, Limit: new(tokens(40))}}}
+	amendment := w.planner.Amend(w.now, began+w.now, w.books, m)
+	w.now += 2 * resendMargin
+	req := usage.Request{Batches: us.lines.Seal(usage.All, usage.All, 7), Wall: began + w.now}
+	round := w.planner.Receive(w.now, began+w.now, w.books, "us", &req)
+	w.now += silentAfter + quota.Second
+	w.post(amendment)
+	w.post(round)
+	us.lines.Apply(w.now, w.planner.Answer(w.now, w.books, "us", &req).Answers)
+	w.pass(5 * quota.Second)
+	if have := w.regionsWithHint(k); len(have) != 2 {
+		t.Errorf("only %v have the terms", have)
+	}
+}
