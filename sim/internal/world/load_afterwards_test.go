@@ -62,6 +62,40 @@ func TestTheAuditorCountsWhatABucketHasTakenBack(t *testing.T) {
 	}
 }
 
+// A region spends a lease beyond its standing share, and loses its session. The store then withholds what is refunded,
+// but keeps it for the next session.
+func TestTheAuditorCountsARefundThatAFixedWindowWithholds(t *testing.T) {
+	p := quiet(40, "")
+	const limit = "unit: hour, requests_per_unit: 40, quota: {algorithm: fixed_window, standing_share: 0.5}"
+	p.Rules = nearby(limit, 2, 1).Rules
+	w := begun(t, p)
+	r := w.regions[0]
+	k := w.current(w.life(w.keys[0]))
+	now := r.time()
+	state := r.store.State(now)
+	standing := r.adoption().StandingAt(k, now, r.agents[0].wall())
+	grant := quota.Assignment{Key: k, Session: state.Session, Epoch: 1, Credit: quota.Whole(20)}
+	grant.Lease.Burst = quota.Whole(30)
+	_, err := r.store.Apply(now, state.Incarnation, bucket.ApplyAsk{Assignment: grant, Standing: standing})
+	if err != nil {
+		t.Fatal(err)
+	}
+	asks := []bucket.Ask{{Key: k, Cost: quota.Whole(20), Standing: standing, Mode: bucket.ModeShareOnly}}
+	if admitted, _ := r.store.Take(now, asks); !admitted {
+		t.Fatal("the lease admits nothing")
+	}
+	w.rates.Admit(r.number, k, asks[0].Cost)
+	r.store.Drop(state.Session)
+
+	asks[0].Cost = -quota.Whole(3)
+	before := r.refundLevels(asks)
+	r.store.Take(now, asks)
+	r.auditRefunds(asks, before)
+	if have, _ := w.rates.Headroom(k); have.Floor() != 23 {
+		t.Errorf("have %v left, want 23", have)
+	}
+}
+
 // During a store outage, an agent refunds only what it admitted from memory.
 func TestTheAuditorCountsWhatAnAgentForgetsThatItOwes(t *testing.T) {
 	w := begun(t, quiet(40, "on_store_failure: local"))
