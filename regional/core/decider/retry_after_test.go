@@ -157,6 +157,11 @@ func TestASlowBudgetAsksForAtMostOneMoreMicrotoken(t *testing.T) {
 	w := newRetryWorld(t, twoAYear, true)
 	w.want("the whole limit", false, w.decide(2, d("plan=ann")))
 	w.idle(7 * time.Second)
+	// Without a tick, the books would date the region's next call at the charge, and resend its hint after the wait.
+	tick, _ := w.planner.Tick(quota.MicrosOf(w.now), w.wall(), w.books)
+	if err := w.books.Post(tick); err != nil {
+		t.Fatal(err)
+	}
 	w.idle(w.decide(2, d("plan=ann")).Retry)
 	again := w.want("a microtoken is missing", true, w.decide(2, d("plan=ann"))).Retry
 	if again > microtokenTime("year", 2) {
