@@ -385,3 +385,22 @@ func TestASilentRegionIsAbsentWhileItServesAMeter(t *testing.T) {
 		t.Errorf("%v are absent, want us", have)
 	}
 }
+
+// The region is partitioned over midnight. It serves a check on the old day, and reserves and settles a call on the
+// new one. The reservation dates the entry of their costs.
+func TestAStrictBudgetHoldsALateCheckThatComesWithANewSettlement(t *testing.T) {
+	w := newestWorld(t, limit(1000, "day", "algorithm: fixed_window"))
+	eu := w.site("eu")
+	w.skip(12*hour - 20*quota.Second)
+	w.pass(2 * quota.Second)
+	eu.cut = true
+	eu.spendAtOnce(1) // which is in the batch that waits for its answer
+	w.pass(2 * quota.Second)
+	eu.spendAtOnce(1)
+	w.pass(30 * quota.Second)
+	eu.holdFor(20, hour)(20)
+	w.pass(2 * quota.Second)
+	eu.cut = false
+	w.pass(5 * quota.Second)
+	eu.wantSpent(979)
+}
