@@ -60,6 +60,14 @@ type peer struct {
 	recovery    regionRecovery
 }
 
+func newPeer() *peer {
+	pr := &peer{lastSeenInBooks: never}
+	for i := range pr.lines {
+		pr.lines[i].resendFrom = never
+	}
+	return pr
+}
+
 // plannedLine is a line as the planner knows it: what waits for its next batch.
 type plannedLine struct {
 	replans
@@ -125,7 +133,7 @@ func NewPlanner() *Planner {
 func (p *Planner) peer(r *region) *peer {
 	pr := p.regions[r.name]
 	if pr == nil {
-		pr = &peer{lastSeenInBooks: never}
+		pr = newPeer()
 		p.regions[r.name] = pr
 		p.catchUp(r, pr)
 	}
@@ -136,10 +144,9 @@ func (p *Planner) peer(r *region) *peer {
 // A batch that waits in a stalled log can be booked during the silence, after changes that its answer lacks.
 func (p *Planner) catchUp(r *region, pr *peer) {
 	for i := range pr.lines {
-		pr.lines[i].resendFrom = min(r.lines[i].at, pr.lastSeenInBooks) - resendMargin
+		p.resendSince(&pr.lines[i], i, min(r.lines[i].at, pr.lastSeenInBooks))
 		pr.lines[i].mark.resumed = false
 	}
-	p.sweeper.due = usage.All
 }
 
 // markSeen records a call from a region.

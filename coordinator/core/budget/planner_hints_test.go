@@ -101,3 +101,31 @@ func TestABatchThatIsBookedDuringASilenceHidesNoEarlierChange(t *testing.T) {
 		t.Errorf("only %v have the terms", have)
 	}
 }
+
+// us returns for one round, while the checks of eu postpone all sweeps. Then it is silent again.
+func TestASecondSilenceKeepsThePendingCatchUpOfTheFirst(t *testing.T) {
+	strict := limit(100, "month", "algorithm: fixed_window, enforcement: strict")
+	w := newWorldAt(t, quota.NewestVersion, 1, strict, "eu", "us")
+	w.pass(2 * quota.Second)
+	us := w.site("us")
+	us.cut = true
+	w.pass(2 * silentAfter)
+	k := w.check(0, user("ann")).Key
+	if err := w.amend(Change{Key: k, Limit: new(tokens(40))}); err != nil {
+		t.Fatal(err)
+	}
+	w.pass(2 * resendMargin)
+
+	w.planner.regions["eu"].work.checking.from = 1
+	req := usage.Request{Batches: us.lines.Seal(usage.All, usage.All, 7), Wall: began + w.now}
+	w.post(w.planner.Receive(w.now, began+w.now, w.books, "us", &req))
+	us.lines.Apply(w.now, w.planner.Answer(w.now, w.books, "us", &req).Answers)
+	w.now += 2 * silentAfter
+	w.planner.regions["eu"].work.endRound()
+
+	us.cut = false
+	w.pass(5 * quota.Second)
+	if have := w.regionsWithHint(k); len(have) != 2 {
+		t.Errorf("only %v have the terms", have)
+	}
+}
