@@ -33,6 +33,7 @@
 //
 //	check_admissions.go       counts what customers get, and feeds package ledgercheck
 //	check_rates.go            feeds package ratecheck
+//	check_rates_memory.go     the same, for what agents admit from memory
 //	check_budgets.go          feeds package bookcheck
 //	check_remote_charges.go   feeds package chargecheck
 //	check_outage.go           the bound while stores fail, from the callers' answers alone
