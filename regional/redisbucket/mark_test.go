@@ -147,3 +147,27 @@ func TestTheReceiptSaysWhetherAMarkIsWritten(t *testing.T) {
 		}
 	}
 }
+
+// A replica that takes over has the mark of a call together with its receipt. If the call were in doubt, the books
+// would reverse it, and the mark would stop every retry.
+func TestTheReceiptOfAMarkOutlastsItsIncarnation(t *testing.T) {
+	t.Parallel()
+	r := redistest.Run(t)
+	p := newProxy(t, r.Addr())
+	s := openAt(t, p.url(), nil)
+	st := connected(t, s)
+	giveTables(t, s.Budgets(), 100)
+	m := enforce.Mark{Name: "call", Value: "first", Partition: enforce.SharedMark}
+	p.swallow.Store(true)
+	res, err := s.Take(t.Context(), settlementOf(st, m, true, true))
+	if !errors.Is(err, enforce.ErrStoreDown) {
+		t.Fatalf("have %+v, %v", res, err)
+	}
+	added, err := s.client.Load().Do(t.Context(), "HSET", s.budgets.line(0).state, "inc", "another").Int()
+	if err != nil || added != 0 {
+		t.Fatalf("replacing the incarnation: have %v, %v", added, err)
+	}
+	if net, err := chargedBy(t, res); err != nil || !slices.Equal(net, []quota.Tokens{3}) {
+		t.Errorf("the call has charged %v, %v; want 3", net, err)
+	}
+}
