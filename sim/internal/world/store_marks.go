@@ -96,6 +96,12 @@ func (t *take) executeMarked(now quota.Micros) {
 	}
 }
 
+// isMarkStored reports whether the take has written a mark, which the store has never lost.
+func (t *take) isMarkStored() bool {
+	written := t.agent.region.lines.marks.applied[keyOfMark(t.Mark)]
+	return written != nil && written.take == t && written.lostAt == 0
+}
+
 func (r *rounds) hasExited() bool { return r.life != r.a.lives }
 
 // checkRepeat judges a take that charges a settlement for a second time.
