@@ -2,38 +2,50 @@ package remotecharge
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// A key is far over its limit if it denies requests, and if for at least overloadTime its demand has exceeded
-// overloadFactor times the rate, by overloadRequests in all. It stays so until that backlog has drained, or its
-// requests pause.
+// A key is overloaded if it denies requests, and if its demand has been above a threshold for at least overloadTime. It
+// stays so until the backlog has drained, or its requests pause.
 const (
-	overloadFactor   = 1.6
-	overloadRequests = 6
-	overloadTime     = 2 * quota.Second
-	overloadPause    = 10 * quota.Second
-	// The backlog is capped at this many requests, or at one second of the rate if that is more.
-	maxBacklogRequests = 20
+	overloadTime  = 2 * quota.Second
+	overloadPause = 10 * quota.Second
 )
 
-// overload detects that a key is far over its limit.
+// threshold is a degree of overload: the demand exceeds factor times the rate, by some requests in all.
+type threshold struct {
+	factor, requests float64
+	// The backlog is capped at maxRequests, or at maxSeconds of the rate if that is more.
+	maxRequests, maxSeconds float64
+}
+
+var (
+	// farOver is where requests no longer wait for other regions, because few of them would get tokens.
+	farOver = threshold{factor: 1.6, requests: 6, maxRequests: 20, maxSeconds: 1}
+	// steadilyOver is where first come, first served takes a noticeable part of a region's fair share. It takes more
+	// requests to tell that from chance. A limit of up to ten requests a second never has such a backlog, which would
+	// outlast the overload by too long.
+	steadilyOver = threshold{factor: 1.1, requests: 21, maxSeconds: 2}
+)
+
+// overload detects that the demand for a key is above a threshold.
 type overload struct {
+	threshold
 	backlog backlog
 	since   quota.Micros // when the backlog began
-	until   quota.Micros // the key is far over its limit until then
+	until   quota.Micros // the key is overloaded until then
 }
 
 // observe takes the costs of some requests. cost is that of a typical one.
 func (o *overload) observe(now quota.Micros, tokens float64, anyDenied bool, rate quota.Rate, cost float64) {
-	drain := overloadFactor * perSecond(rate)
+	drain := o.factor * perSecond(rate)
 	if o.backlog.at(now, drain) <= 0 || now-o.backlog.updatedAt >= overloadPause {
-		*o = overload{since: now}
+		*o = overload{threshold: o.threshold, since: now}
 	}
-	o.backlog.add(now, tokens, drain, max(maxBacklogRequests*cost, perSecond(rate)))
-	if o.isFar(now) || anyDenied && now-o.since >= overloadTime && o.backlog.tokens >= overloadRequests*cost {
+	o.backlog.add(now, tokens, drain, max(o.maxRequests*cost, o.maxSeconds*perSecond(rate)))
+	if o.isOn(now) || anyDenied && now-o.since >= overloadTime && o.backlog.tokens >= o.requests*cost {
 		o.until = now + quota.Micros(min(o.backlog.tokens/drain*float64(quota.Second), float64(overloadPause)))
 	}
 }
 
-func (o *overload) isFar(now quota.Micros) bool { return now < o.until }
+func (o *overload) isOn(now quota.Micros) bool { return now < o.until }
 
 // backlog is a leaky bucket of demand, in the unit of quota.Tokens.
 type backlog struct {

@@ -70,7 +70,8 @@ type Traffic struct {
 	regions      []regionLoad
 	home         string
 	interleaving interleaving
-	overload     overload
+
+	farOver, steadilyOver overload
 
 	// cost is that of the largest request in each report, and oversized is 1 if no bucket holds it.
 	cost, oversized average
@@ -109,7 +110,10 @@ func (a *average) value() float64 { return a.sum / max(1, a.weight) }
 
 // NewTraffic begins to follow a key. It is idle if it has had no request for idleAfter.
 func NewTraffic(limit quota.Capacity, idleAfter quota.Micros) *Traffic {
-	return &Traffic{limit: limit, idleAfter: idleAfter}
+	return &Traffic{
+		limit: limit, idleAfter: idleAfter,
+		farOver: overload{threshold: farOver}, steadilyOver: overload{threshold: steadilyOver},
+	}
 }
 
 // Limit returns the limit by which t judges.
@@ -164,7 +168,8 @@ func (t *Traffic) Observe(now quota.Micros, r Report) {
 	t.noteCost(r)
 	part := t.noteLoad(now, r, decided)
 	t.interleaving.observe(r.Region, decided/t.cost.value(), part)
-	t.overload.observe(now, decided, r.Denied > 0, t.limit.Rate, t.cost.value())
+	t.farOver.observe(now, decided, r.Denied > 0, t.limit.Rate, t.cost.value())
+	t.steadilyOver.observe(now, decided, r.Denied > 0, t.limit.Rate, t.cost.value())
 }
 
 // notePatience takes note of callers who cannot make remote charges.
@@ -222,7 +227,7 @@ func (t *Traffic) noteLoad(now quota.Micros, r Report, tokens float64) (part flo
 	own.requestAt = now
 	own.tokens += tokens
 	own.share = r.Share.Burst
-	own.beyond.add(now, tokens, perSecond(r.Share.Rate), 2*overloadRequests*t.cost.value())
+	own.beyond.add(now, tokens, perSecond(r.Share.Rate), 2*farOver.requests*t.cost.value())
 
 	var total float64
 	for i := range t.regions {
@@ -305,10 +310,14 @@ func (t *Traffic) suitsLeases(now quota.Micros) bool {
 		}
 	}
 	requestsEach := float64(t.limit.Burst) / cost / users
-	if t.overload.isFar(now) && !t.isOversized {
+	if t.isOverloaded(now) && !t.isOversized {
 		return sharesHold || requestsEach >= 2
 	}
 	return requestsEach >= roomyRequests
+}
+
+func (t *Traffic) isOverloaded(now quota.Micros) bool {
+	return t.farOver.isOn(now) || t.steadilyOver.isOn(now)
 }
 
 // holds reports whether the region's standing share holds a request, apart from the rounding of an average cost.
@@ -342,8 +351,8 @@ func (t *Traffic) Advice(now quota.Micros, region string, left quota.Tokens) (qu
 	switch mode := t.Mode(now); {
 	case mode.IsShared():
 		return quota.AdviseCharge, retryTime
-	case t.overload.isFar(now) && t.isSpent(left) && t.exceedsShare(region):
-		return quota.AdviseDeny, max(t.overload.until-now, minDenyTime)
+	case t.farOver.isOn(now) && t.isSpent(left) && t.exceedsShare(region):
+		return quota.AdviseDeny, max(t.farOver.until-now, minDenyTime)
 	case mode == LeasesOnly:
 		return quota.AdviseLease, t.hastyUntil - now
 	case t.isRationed(now, region) && t.suitsLeases(now): // its charges would take the fair shares of the others
@@ -355,7 +364,7 @@ func (t *Traffic) Advice(now quota.Micros, region string, left quota.Tokens) (qu
 // Rationed returns the regions that want more than their fair shares of a key that is far over its limit. Their charges
 // are declined, because an agent has advice only for a moment after its own report. t may be nil.
 func (t *Traffic) Rationed(now quota.Micros) (regions []string) {
-	if t == nil || !t.overload.isFar(now) || t.Mode(now).IsShared() || !t.suitsLeases(now) {
+	if t == nil || !t.farOver.isOn(now) || t.Mode(now).IsShared() || !t.suitsLeases(now) {
 		return nil
 	}
 	for _, load := range t.regions {

@@ -112,6 +112,32 @@ func TestASharedKeyReturnsToLeases(t *testing.T) {
 	c.wantMode(t, "five seconds later", Shares)
 }
 
+// Remote charges are first come, first served, so only leases give a region its fair share.
+func TestALimitThatIsSteadilyExceededIsDividedByLeases(t *testing.T) {
+	regions := []string{"af", "ap", "au", "br", "ca", "eu", "sa", "us"}
+	for _, tt := range []struct {
+		reason    string
+		limit     uint64
+		perSecond quota.Micros
+		want      Mode
+	}{
+		{"at the limit", 40, 40, Shares},
+		{"a quarter over it", 40, 50, Leases},
+		{"half over it", 40, 60, Leases},
+		{"half over a slow limit", 10, 15, Shares},
+	} {
+		c := newClient(tt.limit, 1)
+		c.send(int(20*tt.perSecond), tt.perSecond, regions...)
+		c.wantMode(t, tt.reason, tt.want)
+		if advice, _ := c.Advice(c.now, "ap", 0); advice == quota.AdviseDeny {
+			t.Errorf("%s: requests do not wait for other regions", tt.reason)
+		}
+		below := quota.Micros(tt.limit * 3 / 4)
+		c.send(int(7*below), below, regions...)
+		c.wantMode(t, tt.reason+", then below it", Shares)
+	}
+}
+
 func TestOneCallerWhoCannotWaitGetsLeasesIfNoShareHoldsTheirRequest(t *testing.T) {
 	c := newClient(100, 60)
 	c.send(100, 1, everywhere...)
