@@ -57,7 +57,7 @@ func TestALoneAgentIsExcusedForFortySeconds(t *testing.T) {
 	for _, after := range []quota.Micros{0, 40 * quota.Second, quota.Second} {
 		w.pass(after)
 		w.tolerances.Happen(tolerance.StoreTimeout)
-		eu.agents[0].owe(w.keys[0].key, quota.Token)
+		eu.agents[0].owe(w.keys[0].key, w.keys[0].first, quota.Token)
 	}
 	wantLeft(t, eu, 102, "Bound")
 }
@@ -66,9 +66,9 @@ func TestALoneAgentStaysExcusedWhenTheStoreFailsBeforeItsCharge(t *testing.T) {
 	w := begun(t, nearby("unit: minute, requests_per_unit: 100", 2, 2))
 	eu := w.region("eu")
 	w.tolerances.Happen(tolerance.StoreTimeout)
-	eu.agents[0].owe(w.keys[0].key, 2*quota.Token)
+	eu.agents[0].owe(w.keys[0].key, w.keys[0].first, 2*quota.Token)
 	eu.fail()
-	eu.agents[0].owe(w.keys[0].key, 5*quota.Token)
+	eu.agents[0].owe(w.keys[0].key, w.keys[0].first, 5*quota.Token)
 	wantLeft(t, eu, 102, "Bound")
 }
 
