@@ -35,7 +35,12 @@ func (c reporter) Prepare(_ quota.Micros, asks []usage.Check) {
 	}
 }
 
-func (c reporter) GiveUp(asks []usage.Check) { c.r.reporter.GiveUp(asks) }
+func (c reporter) GiveUp(asks []usage.Check) {
+	c.r.reporter.GiveUp(asks)
+	for i := range asks {
+		c.r.a.region.w.trackedNow().leftToMemory(asks[i].Key)
+	}
+}
 
 func (c reporter) ReportPlan(_ quota.Micros, a usage.Check) { c.r.reporter.ReportPlan(c.r.now(), a) }
 

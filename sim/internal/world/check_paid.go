@@ -238,8 +238,8 @@ func (tr *trackedRequest) lacked(k quota.Key, tokens quota.Tokens) {
 	}
 }
 
-// leftToMemory forgets the denial of a key by an empty store. That store denies whatever others hold, and the agent's
-// memory decides in its place.
+// leftToMemory forgets the store's denial of a key, because the agent's memory decides in its place: the store is
+// empty, or its answer has not arrived.
 func (tr *trackedRequest) leftToMemory(k quota.Key) {
 	if tr != nil {
 		tr.rivals = slices.DeleteFunc(tr.rivals, func(r rivalry) bool { return r.key == k })
