@@ -53,8 +53,13 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 
 // noteDenial takes any denial, because the agent also repeats one that the promise has not covered.
 func (c *steadyCustomer) noteDenial(sentAt quota.Micros) {
-	if now := c.region.w.loop.Now(); now > sentAt {
-		c.deniedAt = now
+	now := c.region.w.loop.Now()
+	if now <= sentAt {
+		return
+	}
+	c.deniedAt = now
+	for _, sharer := range c.sharers {
+		sharer.deniedAt = now
 	}
 }
 

@@ -173,6 +173,22 @@ func TestServingExcusesOnlyTheImmediateRepeatOfADenial(t *testing.T) {
 	}
 }
 
+func TestServingExcusesTheRepeatOfAnothersDenialOnlyUnderASharedLimit(t *testing.T) {
+	for sharesLimit, want := range map[bool]string{true: "", false: "Serving"} {
+		w := begun(t, servingPlan(smallLimits["2 a second"], 2, 1, quota.Second))
+		denied := &steadyCustomer{region: w.region("us"), interval: quota.Second}
+		other := &steadyCustomer{region: w.region("us"), interval: quota.Second}
+		if sharesLimit {
+			denied.sharers = []*steadyCustomer{denied, other}
+		}
+		denied.noteDenial(w.loop.Now() - 150*millisecond)
+		other.judge(other.region.agents[0], w.loop.Now(), false)
+		if have := broken(w); have != want {
+			t.Errorf("sharing %v: have %q broken, want %q", sharesLimit, have, want)
+		}
+	}
+}
+
 // Each customer has had their one charge that outlasts its wait.
 func TestServingExcusesOnlyTheFirstSecondOfADistantMove(t *testing.T) {
 	const far, near = 120 * millisecond, 40 * millisecond

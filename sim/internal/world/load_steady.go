@@ -37,6 +37,8 @@ type steadyCustomer struct {
 	judged, outlasted int
 	// deniedAt is when a request was last denied after a wait. The agent repeats that denial for up to a second.
 	deniedAt quota.Micros
+	// sharers are the customers who share a limit with them. The agent repeats its denial to all of these.
+	sharers []*steadyCustomer
 }
 
 var (
@@ -85,9 +87,12 @@ func (w *World) beginSharingCustomers() {
 	}
 	isSticky := w.rand.IntN(2) == 0
 	moves := w.has(draw.MovingCustomers) && w.rand.IntN(2) == 0
+	users := make([]*steadyCustomer, draw.TenantUsers)
 	for i := range quota.Micros(draw.TenantUsers) {
 		name := fmt.Sprint("user", int(i))
 		c := &steadyCustomer{name: name, interval: quota.Second, hasNoSpare: true, isSticky: isSticky, moves: moves}
+		c.sharers = users
+		users[i] = c
 		descriptors := []enforce.Descriptor{of("user", name), of("tenant", "acme")}
 		c.request = enforce.Request{Domain: draw.TenantDomain, Hits: 1, Descriptors: descriptors}
 		c.begin(w, i*quota.Second/draw.TenantUsers)
