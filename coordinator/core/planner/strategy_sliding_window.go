@@ -78,6 +78,7 @@ func decideSlidingWindow(div *division) (short bool) {
 	// instead of when they expire.
 	p.reassign(func(a *allocation) bool { return div.account.Lost(a.incarnation) > 0 })
 	p.reassign(div.hasLost)
+	p.reassign(isCappedByOldLease)
 	return missing > 0 || div.anyMisses()
 }
 
@@ -398,6 +399,13 @@ func (p *slotPlan) reassign(match func(*allocation) bool) {
 			p.assignSlots(s, s.cur()[burst])
 		}
 	}
+}
+
+// isCappedByOldLease reports whether a region admits less than its standing share, by a lease that the ledger has
+// released. A store keeps such a lease if slots were in use at its release, and the share may have grown since.
+func isCappedByOldLease(a *allocation) bool {
+	d := a.demand
+	return !a.held && d != nil && d.showsLease() && d.bucket.epoch > 0 && d.bucket.burst < a.share.Burst
 }
 
 // assignSlots plans a lease of n slots, but at least the standing share. Any growth is fully credited.
