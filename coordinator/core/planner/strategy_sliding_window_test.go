@@ -251,3 +251,27 @@ func TestANewLeaderKeepsTheDivision(t *testing.T) {
 		t.Errorf("%d of 1200 admitted", admitted)
 	}
 }
+
+// The store has kept a released lease, from before a raise. The region's demand fits the share that it has now.
+func TestAReleasedLeaseBelowTheShareIsReplaced(t *testing.T) {
+	w := newLogs(t, 50, 0, 0)
+	ap := w.regions[0]
+	w.run(15 * time.Second)
+	ap.rate = 0
+	w.run(40 * time.Second)
+	if a := w.l.Account(w.key); a != nil || ap.epoch == 0 {
+		t.Fatalf("no lease has been released: epoch %d, account %+v", ap.epoch, a)
+	}
+
+	w.regions[1].rate = 100 // so that no surplus makes a new lease for ap
+	w.run(20 * time.Second)
+	ap.lease = 0
+	ap.rate = 0.3
+	w.run(20 * time.Second)
+	w.reset()
+	w.run(60 * time.Second)
+	w.check()
+	if ap.offered == 0 || ap.admitted < ap.offered {
+		t.Errorf("%d of %d are admitted, by a lease of %v", ap.admitted, ap.offered, ap.lease)
+	}
+}
