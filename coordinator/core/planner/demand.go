@@ -30,7 +30,7 @@ type demand struct {
 	supplied  bool // the tokens for it have arrived
 
 	// Since starvedAt each report with requests had one that found too few tokens, and there was no pause. It is 0 if
-	// the last one had none.
+	// the last one had none. Reports of requests that only wait for another limit do not count.
 	starvedAt quota.Micros
 	// roomChangedAt is when the region last got room for its largest request, or lost it: see turns.go.
 	roomChangedAt quota.Micros
@@ -114,7 +114,9 @@ func (d *demand) noteLargest(now quota.Micros, cost quota.Tokens, s scale) {
 // noteStarving takes a report with requests, before lastRequest has it. A request that the refill does not serve within
 // a turn is no queue: it needs the tokens that other regions have, however often it comes.
 func (d *demand) noteStarving(now quota.Micros, u quota.Usage, s scale) {
+	waitsForAnotherLimit := u.Refused <= 0 && u.Admitted <= u.Undecided
 	switch {
+	case waitsForAnotherLimit && now-d.lastRequest < pauseAge: // the queue has not moved
 	case u.Refused <= 0, tokens(u.Refused) > s.perSecond*shortestTurn:
 		d.starvedAt = 0
 	case d.starvedAt == 0 || now-d.lastRequest >= pauseAge:

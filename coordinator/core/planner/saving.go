@@ -99,14 +99,18 @@ func (div *division) anySaves() bool {
 }
 
 // savesFor returns how many tokens a region may withhold from the others. It is 0 while the pool is overdrawn.
+// A queue keeps even a single token. Otherwise two limits could each recall theirs while its request waits for the
+// other's.
 func (p *stocks) savesFor(s *stock) int64 {
 	switch d := s.demand; {
 	case d == nil || p.level < 0 || p.pool.Burst < 0:
 		return 0
 	case s.saves(p.now):
 		return ceilTokens(d.saving.cost)
-	case d.starvedAt > 0 && p.now-d.lastRequest < askAge && p.anySaves():
-		return ceilTokens(d.refused)
+	case d.starvedAt == 0 || p.now-d.lastRequest >= askAge:
+		return 0
+	case d.hasQueue(p.now) || p.anySaves():
+		return max(1, ceilTokens(d.refused))
 	}
 	return 0
 }
