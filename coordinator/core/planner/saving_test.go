@@ -93,3 +93,34 @@ func TestAQueueBehindADebtNeedsTheRateToRepayIt(t *testing.T) {
 		t.Errorf("it needs %.1f a second for a debt of 50", have)
 	}
 }
+
+func TestAQueueKeepsItsTokenWhileItWaitsForAnotherLimit(t *testing.T) {
+	refused := quota.Usage{Denied: quota.Token, Largest: quota.Token, Refused: quota.Token, Burst: quota.Token}
+	fits := quota.Usage{Largest: quota.Token, Level: quota.Token, Burst: quota.Token}
+	admitted := quota.Usage{Admitted: quota.Token, Largest: quota.Token, Burst: quota.Token}
+	for _, tt := range []struct {
+		reason  string
+		reports []quota.Usage
+		silence quota.Micros
+		want    int64
+	}{
+		{"one denial", []quota.Usage{refused}, 0, 0},
+		{"a queue", []quota.Usage{refused, refused, refused}, 0, 1},
+		{"it waits for the other limit", []quota.Usage{refused, fits, refused, fits}, 0, 1},
+		{"it only ever has", []quota.Usage{fits, fits, fits}, 0, 0},
+		{"it has moved", []quota.Usage{refused, refused, refused, admitted}, 0, 0},
+		{"it has gone", []quota.Usage{refused, refused, refused}, askAge, 0},
+	} {
+		by := byTokens(quota.Limit{Capacity: of(5, 5)})
+		var d demand
+		now := horizon
+		for _, u := range tt.reports {
+			now += quota.Second
+			d.observe(now, u, "a", 0, by)
+		}
+		p := stocks{division: &division{now: now + tt.silence}}
+		if have := p.savesFor(&stock{allocation: &allocation{demand: &d}}); have != tt.want {
+			t.Errorf("%s: it keeps %d, want %d", tt.reason, have, tt.want)
+		}
+	}
+}

@@ -1,0 +1,215 @@
+name: "random world"
+about: "A queue needs one token of two small limits. Each recalled its token while the request waited for the other's, and us got no turn for 19 s."
+seed: 877000293
+rules: |
+  domain: api
+  descriptors:
+    - {key: client, rate_limits: [{name: first, unit: second, requests_per_unit: 5, quota: {algorithm: token_bucket, burst: 5}}, {name: second, unit: second, requests_per_unit: 5}]}
+keys:
+  - {domain: api, descriptor: {client: ann}}
+  - {domain: api, descriptor: {client: bob}, override: 30/minute}
+  - {domain: api, descriptor: {client: partner}}
+regions:
+  - {name: ap, weight: 3, agents: 1}
+  - {name: eu, weight: 2, agents: 1}
+  - {name: us, weight: 2, agents: 1}
+network: {delay: 20ms, jitter: 2ms, duplicate: 0.15152492728570074}
+log: {commit: 5ms, jitter: 40ms}
+faults: {outages: 10s, nonsense: 0.005}
+prefetch: true
+features:
+  - "a raise during an outage"
+  - "a store that flaps"
+  - "customers who move"
+  - "on_store_failure by default"
+  - "only stores fail"
+  - "overrides"
+  - "planners that talk nonsense"
+  - "prefetching"
+  - "repeated messages"
+  - "small limits in several regions"
+  - "steady customers through outages"
+  - "store outages"
+  - "two small limits in a rule"
+  - "waiting callers"
+wake_after: 22s
+settle: 0s
+duration: 2m48s
+load:
+  - {region: ap, key: "client=ann", points: [[0s, 2.5], [10s, 2.5], [10s, 20], [10.25s, 20]], every: 10.25s}
+  - {region: ap, key: "client=bob", points: [[0s, 0.16666666666666669], [10s, 0.16666666666666669], [10s, 20], [10.25s, 20]], every: 10.25s}
+  - {region: eu, key: "client=ann", points: [[0s, 2.5], [10s, 2.5], [10s, 20], [10.25s, 20]], every: 10.25s}
+  - {region: eu, key: "client=bob", points: [[0s, 0.16666666666666669], [10s, 0.16666666666666669], [10s, 20], [10.25s, 20]], every: 10.25s}
+  - {region: us, key: "client=ann", points: [[0s, 0.8333333333333334], [10s, 0.8333333333333334], [10s, 20], [10.25s, 20]], every: 10.25s, cost: [1, 3]}
+  - {region: us, key: "client=bob", points: [[0s, 0.16666666666666669], [10s, 0.16666666666666669], [10s, 20], [10.25s, 20]], every: 10.25s}
+events:
+  - {at: 4.634438s, do: outage, region: ap}
+  - {at: 4.950347s, do: back, region: ap}
+  - {at: 5.163815s, do: outage, region: ap}
+  - {at: 5.446129s, do: back, region: ap}
+  - {at: 5.677142s, do: outage, region: ap}
+  - {at: 5.933253s, do: back, region: ap}
+  - {at: 6.100474s, do: outage, region: ap}
+  - {at: 6.344026s, do: back, region: ap}
+  - {at: 6.552893s, do: outage, region: ap}
+  - {at: 6.831594s, do: back, region: ap}
+  - {at: 7.072601s, do: outage, region: ap}
+  - {at: 7.415087s, do: back, region: ap}
+  - {at: 7.605912s, do: outage, region: ap}
+  - {at: 7.853654s, do: back, region: ap}
+  - {at: 8.027909s, do: outage, region: ap}
+  - {at: 8.271699s, do: back, region: ap}
+  - {at: 8.49603s, do: outage, region: ap}
+  - {at: 8.812749s, do: back, region: ap}
+  - {at: 9.006819s, do: outage, region: ap}
+  - {at: 9.307328s, do: back, region: ap}
+  - {at: 9.523334s, do: outage, region: ap}
+  - {at: 9.898132s, do: back, region: ap}
+  - {at: 10.08271s, do: outage, region: ap}
+  - {at: 10.318681s, do: back, region: ap}
+  - {at: 10.550913s, do: outage, region: ap}
+  - {at: 10.842787s, do: back, region: ap}
+  - {at: 11.048616s, do: outage, region: ap}
+  - {at: 11.390069s, do: back, region: ap}
+  - {at: 11.545108s, do: outage, region: ap}
+  - {at: 11.914927s, do: back, region: ap}
+  - {at: 12.093958s, do: outage, region: ap}
+  - {at: 12.405044s, do: back, region: ap}
+  - {at: 12.627783s, do: outage, region: ap}
+  - {at: 12.895773s, do: back, region: ap}
+  - {at: 13.142156s, do: outage, region: ap}
+  - {at: 13.373551s, do: back, region: ap}
+  - {at: 13.580866s, do: outage, region: ap}
+  - {at: 13.887553s, do: back, region: ap}
+  - {at: 14.135694s, do: outage, region: ap}
+  - {at: 14.384852s, do: back, region: ap}
+  - {at: 14.6262s, do: outage, region: ap}
+  - {at: 14.96127s, do: back, region: ap}
+  - {at: 15.199614s, do: outage, region: ap}
+  - {at: 15.438024s, do: back, region: ap}
+  - {at: 15.624841s, do: outage, region: ap}
+  - {at: 15.946098s, do: back, region: ap}
+  - {at: 16.191854s, do: outage, region: ap}
+  - {at: 16.54173s, do: back, region: ap}
+  - {at: 16.699862s, do: outage, region: ap}
+  - {at: 17.07172s, do: back, region: ap}
+  - {at: 17.319525s, do: outage, region: ap}
+  - {at: 17.678333s, do: back, region: ap}
+  - {at: 17.863111s, do: outage, region: ap}
+  - {at: 18.201155s, do: back, region: ap}
+  - {at: 18.403094s, do: outage, region: ap}
+  - {at: 18.698685s, do: back, region: ap}
+  - {at: 18.860312s, do: outage, region: ap}
+  - {at: 19.23504s, do: back, region: ap}
+  - {at: 19.401502s, do: outage, region: ap}
+  - {at: 19.684805s, do: back, region: ap}
+  - {at: 19.928339s, do: outage, region: ap}
+  - {at: 20.294838s, do: back, region: ap}
+  - {at: 20.497312s, do: outage, region: ap}
+  - {at: 20.863971s, do: back, region: ap}
+  - {at: 21.028951s, do: outage, region: ap}
+  - {at: 21.330446s, do: back, region: ap}
+  - {at: 21.554335s, do: outage, region: ap}
+  - {at: 21.802879s, do: back, region: ap}
+  - {at: 22.029064s, do: outage, region: ap}
+  - {at: 22.258929s, do: back, region: ap}
+  - {at: 22.459089s, do: outage, region: ap}
+  - {at: 22.782671s, do: back, region: ap}
+  - {at: 22.960166s, do: outage, region: ap}
+  - {at: 23.212276s, do: back, region: ap}
+  - {at: 23.407412s, do: outage, region: ap}
+  - {at: 23.773801s, do: back, region: ap}
+  - {at: 24.006897s, do: outage, region: ap}
+  - {at: 24.371176s, do: back, region: ap}
+  - {at: 24.610285s, do: outage, region: ap}
+  - {at: 24.891273s, do: back, region: ap}
+  - {at: 25.069714s, do: outage, region: ap}
+  - {at: 25.380303s, do: back, region: ap}
+  - {at: 25.592491s, do: outage, region: ap}
+  - {at: 25.831248s, do: back, region: ap}
+  - {at: 26.047951s, do: outage, region: ap}
+  - {at: 26.394713s, do: back, region: ap}
+  - {at: 26.624251s, do: outage, region: ap}
+  - {at: 26.8935s, do: back, region: ap}
+  - {at: 27.140868s, do: outage, region: ap}
+  - {at: 27.450691s, do: back, region: ap}
+  - {at: 27.661621s, do: outage, region: ap}
+  - {at: 27.946184s, do: back, region: ap}
+  - {at: 28.140247s, do: outage, region: ap}
+  - {at: 28.505591s, do: back, region: ap}
+  - {at: 28.729503s, do: outage, region: ap}
+  - {at: 28.975479s, do: back, region: ap}
+  - {at: 29.199321s, do: outage, region: ap}
+  - {at: 29.429591s, do: back, region: ap}
+  - {at: 29.598548s, do: outage, region: ap}
+  - {at: 29.913974s, do: back, region: ap}
+  - {at: 30.151371s, do: outage, region: ap}
+  - {at: 30.380309s, do: back, region: ap}
+  - {at: 30.629155s, do: outage, region: ap}
+  - {at: 30.899339s, do: back, region: ap}
+  - {at: 31.126846s, do: outage, region: ap}
+  - {at: 31.460346s, do: back, region: ap}
+  - {at: 31.689048s, do: outage, region: ap}
+  - {at: 31.940075s, do: back, region: ap}
+  - {at: 32.150076s, do: outage, region: ap}
+  - {at: 32.497954s, do: back, region: ap}
+  - {at: 32.715566s, do: outage, region: ap}
+  - {at: 32.991618s, do: back, region: ap}
+  - {at: 33.235507s, do: outage, region: ap}
+  - {at: 33.597669s, do: back, region: ap}
+  - {at: 33.830582s, do: outage, region: ap}
+  - {at: 34.193875s, do: back, region: ap}
+  - {at: 34.393052s, do: outage, region: ap}
+  - {at: 34.673494s, do: back, region: ap}
+  - {at: 34.919318s, do: outage, region: ap}
+  - {at: 35.186687s, do: back, region: ap}
+  - {at: 35.339013s, do: outage, region: ap}
+  - {at: 35.630593s, do: back, region: ap}
+  - {at: 35.803327s, do: outage, region: ap}
+  - {at: 36.176382s, do: back, region: ap}
+  - {at: 36.350715s, do: outage, region: ap}
+  - {at: 36.640919s, do: back, region: ap}
+  - {at: 36.821454s, do: outage, region: ap}
+  - {at: 37.130557s, do: back, region: ap}
+  - {at: 37.37844s, do: outage, region: ap}
+  - {at: 37.681631s, do: back, region: ap}
+  - {at: 37.885378s, do: outage, region: ap}
+  - {at: 38.18345s, do: back, region: ap}
+  - {at: 38.398876s, do: outage, region: ap}
+  - {at: 38.656129s, do: back, region: ap}
+  - {at: 38.863117s, do: outage, region: ap}
+  - {at: 39.100401s, do: back, region: ap}
+  - {at: 39.287638s, do: outage, region: ap}
+  - {at: 39.616141s, do: back, region: ap}
+  - {at: 39.812964s, do: outage, region: ap}
+  - {at: 40.158824s, do: back, region: ap}
+  - {at: 40.399468s, do: outage, region: ap}
+  - {at: 40.746929s, do: back, region: ap}
+  - {at: 40.968668s, do: outage, region: ap}
+  - {at: 41.313721s, do: back, region: ap}
+  - {at: 41.493829s, do: outage, region: ap}
+  - {at: 41.730881s, do: back, region: ap}
+  - {at: 41.944049s, do: outage, region: ap}
+  - {at: 42.196386s, do: back, region: ap}
+  - {at: 42.418451s, do: outage, region: ap}
+  - {at: 42.719809s, do: back, region: ap}
+  - {at: 42.878441s, do: outage, region: ap}
+  - {at: 43.18919s, do: back, region: ap}
+  - {at: 43.351626s, do: outage, region: ap}
+  - {at: 43.628882s, do: back, region: ap}
+  - {at: 43.827757s, do: outage, region: ap}
+  - {at: 44.07769s, do: back, region: ap}
+  - {at: 44.314514s, do: outage, region: ap}
+  - {at: 44.676611s, do: back, region: ap}
+  - {at: 44.910793s, do: outage, region: ap}
+  - {at: 45.229657s, do: back, region: ap}
+  - {at: 45.407937s, do: outage, region: ap}
+  - {at: 45.6903s, do: back, region: ap}
+  - {at: 45.919504s, do: outage, region: ap}
+  - {at: 46.231243s, do: back, region: ap}
+  - {at: 46.430671s, do: outage, region: ap}
+  - {at: 46.735137s, do: back, region: ap}
+  - {at: 46.971957s, do: outage, region: ap}
+  - {at: 47.204335s, do: back, region: ap}
+heal: 48s
+final: []
