@@ -35,19 +35,31 @@ func (t *Term) openTally(now quota.Micros, l *ledger.Ledger, r *region, k quota.
 
 // tallyEndingLeases begins tallies before a failure of the store ends the region's leases, while the planner knows
 // what is left in them. A later tally would start too low for a steady client of a slow bucket or a sliding window.
+// A client who has moved needs one too, until the rate of the lease has refilled the bucket of their new region.
 func (t *Term) tallyEndingLeases(now quota.Micros, l *ledger.Ledger, r *region) {
-	for k := range t.schedule.entries {
+	for k, e := range t.schedule.entries {
 		a := l.Account(k)
 		if a == nil || !holdingOf(a, r.name).Leased || a.InFixedWindow() || t.tallies.IsCrowded() {
 			continue
 		}
-		if limit := a.Limit(); limit.Window == 0 && !tally.IsSlow(limit.Rate) {
+		refillsSlowly := a.Limit().Window > 0 || tally.IsSlow(a.Limit().Rate)
+		if !refillsSlowly && !e.isUsedOutside(now, r.name) {
 			continue
 		}
-		if opened := t.openTally(now, l, r, k, 0); opened != nil {
+		if opened := t.openTally(now, l, r, k, 0); opened != nil && refillsSlowly {
 			opened.Keep(now)
 		}
 	}
+}
+
+// isUsedOutside reports whether the key has just had requests in any other region.
+func (e *entry) isUsedOutside(now quota.Micros, region string) bool {
+	for i := range e.demands {
+		if d := &e.demands[i]; d.region != region && now-d.lastRequest < askAge {
+			return true
+		}
+	}
+	return false
 }
 
 // strandedCapacity returns what the ledger keeps from all other regions: this one's lease while that lasts, and then
