@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/core/planner/internal/tally"
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
@@ -205,6 +206,23 @@ func TestTheAdviceCountsTheSharesThatNoLeaseCanMove(t *testing.T) {
 		d.term.adviseTally(d.at(), d.l, accountOrOpening(d.l, k), "eu", &to)
 		if have := to.Advice == quota.AdviseTally; have != want {
 			t.Errorf("standing share %v: eu is told to charge: have %t, want %t", standing, have, want)
+		}
+	}
+}
+
+// The rate of the lease will go to eu, but its tokens will not.
+func TestAnEndingLeaseLeavesATallyForAClientWhoHasMoved(t *testing.T) {
+	for _, hasMoved := range []bool{true, false} {
+		d := newSharingDesk(t, halves(100, ""))
+		d.busy("us", shop)
+		d.wait(askAge.Duration())
+		if hasMoved {
+			d.sync("eu", uses(asks(shop, 1, 0, 0)))
+		}
+		d.term.tallyEndingLeases(d.at(), d.l, d.term.regions["us"])
+		found := d.term.tallies.Find(tally.ID{Region: "us", Key: shop})
+		if hasTokens := found != nil && found.Level(d.at()) >= quota.Token; hasTokens != hasMoved {
+			t.Errorf("moved %v: have the tally %+v", hasMoved, found)
 		}
 	}
 }
