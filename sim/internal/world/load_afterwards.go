@@ -151,16 +151,30 @@ func (w *World) hasMaxDebt(k quota.Key) bool {
 	return l != nil && l.MaxDebt > 0
 }
 
-// debt returns how far below zero the bucket of a key is.
-func (r *region) debt(k quota.Key) quota.Tokens { return max(0, -r.probe(k).Level) }
+// debt returns how far below zero the bucket of a key is. Once a temporary limit has ended by some clock, that depends
+// on the agent who asks.
+func (r *region) debt(k quota.Key) (most quota.Tokens) {
+	agents := r.agents[:1]
+	if len(r.w.afterExpiry) > 0 {
+		agents = r.agents
+	}
+	for _, a := range agents {
+		most = max(most, -a.probe(k).Level)
+	}
+	return most
+}
 
 // probe looks at the bucket of a key. If the region's standing share is unknown, it has the level that was last
 // written.
-func (r *region) probe(k quota.Key) bucket.Verdict {
+func (r *region) probe(k quota.Key) bucket.Verdict { return r.agents[0].probe(k) }
+
+// probe is that of its region, by this agent's clock.
+func (a *agent) probe(k quota.Key) bucket.Verdict {
+	r := a.region
 	now := r.time()
 	ask := bucket.Ask{Key: k}
 	if adoption := r.adoption(); adoption != nil {
-		ask.Standing = adoption.StandingAt(k, now, r.agents[0].wall())
+		ask.Standing = adoption.StandingAt(k, now, a.wall())
 	}
 	_, v := r.store.Take(now, []bucket.Ask{ask})
 	return v[0]
