@@ -264,7 +264,7 @@ func (c *counter) fill() {
 	}
 }
 
-func (c *counter) admit(region int, cost quota.Tokens) {
+func (c *counter) admit(region int, cost quota.Tokens, arrival quota.Micros) {
 	c.refresh()
 	c.spent += cost
 	if c.limit.Whole {
@@ -274,20 +274,20 @@ func (c *counter) admit(region int, cost quota.Tokens) {
 	p := &c.parts[region]
 	name := c.Regions[region]
 	if p.excuse != nil {
-		if over := max(c.charge(p.own, cost), c.charge(p.held, cost)); over > 0 {
+		if over := max(c.charge(p.own, cost, arrival), c.charge(p.held, cost, arrival)); over > 0 {
 			c.World.Violate("Worst", c.key, "%s alone admits %v tokens more of %s than its %v, while %s",
 				name, over, c.key, p.held.limit, p.excuse.Name)
 		}
 		return
 	}
-	if over := c.charge(c.all, cost); over > 0 {
+	if over := c.charge(c.all, cost, arrival); over > 0 {
 		c.exceeded(over, "its bound", name, cost)
 		return
 	}
 	if c.lowered == nil || !p.heard {
 		return
 	}
-	if over := c.charge(c.lowered, cost); over > 0 {
+	if over := c.charge(c.lowered, cost, arrival); over > 0 {
 		c.exceeded(over, "its lowered limit of "+c.limit.Capacity.String(), name, cost)
 	}
 }
@@ -298,8 +298,11 @@ func (c *counter) exceeded(over quota.Tokens, bound, by string, cost quota.Token
 }
 
 // charge adds a cost to a gauge, and returns the overshoot beyond the regions' debt.
-func (c *counter) charge(g *gauge, cost quota.Tokens) (over quota.Tokens) {
+func (c *counter) charge(g *gauge, cost quota.Tokens, arrival quota.Micros) (over quota.Tokens) {
 	now := c.World.Now()
+	if g.window > 0 && arrival < now {
+		return c.chargeAt(g, cost, arrival)
+	}
 	g.central.Admit(now, cost)
 	return c.beyondDebts(-g.headroom(now) - c.extra)
 }

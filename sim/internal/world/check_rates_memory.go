@@ -50,14 +50,16 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 		w.count("prefetched tokens of a held lease that its store has lost") // that lease has paid for them
 		return
 	}
-	if d.Degraded {
-		a.owe(k, l, cost)
-		r.excuseTwoEdits(k, cost)
+	if !d.Degraded {
+		w.rates.Admit(r.number, k, cost)
+		return
 	}
-	if d.Degraded && c.req.Settle {
+	a.owe(k, l, cost)
+	r.excuseTwoEdits(k, cost)
+	if c.req.Settle {
 		a.settled[k] += cost
 	}
-	w.rates.Admit(r.number, k, cost)
+	w.rates.AdmitSince(r.number, k, cost, c.came) // it may have waited for the store
 }
 
 // owe records an admission from memory. While other agents can reach the store, it is tolerated on top of their
