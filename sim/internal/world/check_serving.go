@@ -40,7 +40,7 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 		w.count("denials of steady customers whose limit is charged for repeated messages")
 	case w.endsShortenedSleep():
 		w.count("denials of steady customers at the end of a shortened sleep of shares")
-	case took >= shortestWait && c.mayOutwaitAdvice(a, sentAt):
+	case c.mayLackAdvice(a, sentAt):
 		w.count("denials of steady customers who have just moved far from the leader")
 	case took >= shortestWait && c.outlasted <= c.judged/oneInOutlasted:
 		c.outlasted++
@@ -63,10 +63,10 @@ func (c *steadyCustomer) noteDenial(sentAt quota.Micros) {
 	}
 }
 
-// mayOutwaitAdvice reports whether a request's wait may end before its agent can use the tokens that the customer has
+// mayLackAdvice reports whether a request may be decided before its agent can use the tokens that the customer has
 // left behind, in the first second of an outage. Under several limits, that takes up to four round trips in a row: one
 // limit's charge, the open sync, the sync whose answer says that another limit's tokens are stranded, and their charge.
-func (c *steadyCustomer) mayOutwaitAdvice(a *agent, sentAt quota.Micros) bool {
+func (c *steadyCustomer) mayLackAdvice(a *agent, sentAt quota.Micros) bool {
 	const roundTrips = 4
 	w := c.region.w
 	hasJustMoved := a.region != c.region && sentAt < c.region.knownDownAt+quota.Second

@@ -204,7 +204,7 @@ func TestServingExcusesOnlyTheFirstSecondOfADistantMove(t *testing.T) {
 		{"at home", "us", 2, far, 200 * millisecond, longestWait, "Serving"},
 		{"one limit", "eu", 1, far, 200 * millisecond, longestWait, "Serving"},
 		{"near the leader", "eu", 2, near, 200 * millisecond, longestWait, "Serving"},
-		{"before the end of the wait", "eu", 2, far, 200 * millisecond, 300 * millisecond, "Serving"},
+		{"without a wait", "eu", 2, far, 200 * millisecond, 0, ""},
 	} {
 		p := servingPlan(smallLimits["2 a second"], 2, 1, quota.Second)
 		p.Faults.Network.Delay = tt.delay
