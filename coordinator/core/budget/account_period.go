@@ -1,7 +1,6 @@
 package budget
 
 import (
-
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 )
