@@ -23,6 +23,7 @@ type trackedConn struct {
 	firewall *firewall
 	to       string
 	isLost   atomic.Bool
+	isClosed atomic.Bool
 	void     net.Conn // on which nothing arrives
 }
 
@@ -69,6 +70,9 @@ func (f *firewall) after(bytes int64, to string, lose func(*trackedConn)) *atomi
 }
 
 func (c *trackedConn) Write(b []byte) (int, error) {
+	if c.isClosed.Load() {
+		return 0, net.ErrClosed
+	}
 	if notify := c.firewall.onWrite.Load(); notify != nil {
 		(*notify)(c, len(b))
 	}
@@ -87,11 +91,15 @@ func (c *trackedConn) Read(b []byte) (int, error) {
 }
 
 func (c *trackedConn) SetDeadline(t time.Time) error {
+	if c.isClosed.Load() { // a later deadline would undo what Close does to a lost connection
+		return net.ErrClosed
+	}
 	_ = c.void.SetDeadline(t)
 	return c.Conn.SetDeadline(t)
 }
 
 func (c *trackedConn) Close() error {
+	c.isClosed.Store(true)
 	_ = c.void.Close()
 	if c.isLost.Load() {
 		return c.Conn.SetReadDeadline(time.Now()) // ends a read, and tells the other end nothing
