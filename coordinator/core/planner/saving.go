@@ -99,8 +99,8 @@ func (div *division) anySaves() bool {
 }
 
 // savesFor returns how many tokens a region may withhold from the others. It is 0 while the pool is overdrawn.
-// A queue keeps even a single token. Otherwise two limits could each recall theirs while its request waits for the
-// other's.
+// A queue keeps even a single token. A request under two limits needs a token of each at once, and would starve if the
+// first were recalled before the second arrives.
 func (p *stocks) savesFor(s *stock) int64 {
 	switch d := s.demand; {
 	case d == nil || p.level < 0 || p.pool.Burst < 0:

@@ -134,8 +134,7 @@ func (r *region) largestPart(k quota.Key, agents int) (most quota.Capacity) {
 }
 
 // tokensConsumed returns the tokens that a charge has taken from the limit. A region without a share repays a debt by
-// the rate of
-// its agent's part, which is on top of the limit. A sliding window repays none.
+// the rate of its agent's part, which is on top of the limit. A sliding window repays none.
 func tokensConsumed(c bucket.Charge, before, after quota.Tokens) quota.Tokens {
 	if c.Standing.Burst == 1 || c.Standing.Sliding {
 		return max(0, before) - max(0, after)

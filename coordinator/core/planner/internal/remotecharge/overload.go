@@ -20,8 +20,8 @@ var (
 	// farOver is where requests no longer wait for other regions, because few of them would get tokens.
 	farOver = threshold{factor: 1.6, requests: 6, maxRequests: 20, maxSeconds: 1}
 	// steadilyOver is where first come, first served takes a noticeable part of a region's fair share. It takes more
-	// requests to tell that from chance. A limit of up to ten requests a second never has such a backlog, which would
-	// outlast the overload by too long.
+	// requests to tell that from chance. The cap of two seconds is below that many for a limit of up to ten requests a
+	// second, so such a limit never reaches this threshold.
 	steadilyOver = threshold{factor: 1.1, requests: 21, maxSeconds: 2}
 )
 
