@@ -27,6 +27,7 @@ var releases = map[string]string{
 	"1e72dec5": "6540ccd339924e144c48866c56a365b847ce1a19ef7eb5dfff24e1e9a8355d88",
 	"99cd2b25": "21348d4d8ef27ff51485f9d9b6491a89be5e0decd85ff63e7217fdf50e2a423b",
 	"bc368ec4": "0553926643f9f10bb206213b3866556554a9b71b6b6585e5e4a15b6c4c813fb0",
+	"285d69d5": "1a808ef7ea727516af61d14db290ea55baaddf494985717bed46d2feb4fa6294",
 }
 
 // corpus returns a release's documents and their recorded parse result.
@@ -189,6 +190,19 @@ func plansOf(set *Set) string {
 	return b.String()
 }
 
+// settlementsOf dumps what release 285d69d5 derives from a limit: its name in closed periods, whether it follows its
+// customer's billing date, and how far a late cost may overdraw it.
+func settlementsOf(set *Set) string {
+	var b strings.Builder
+	for _, r := range set.Rules() {
+		for i, l := range r.Limits {
+			fmt.Fprintf(&b, "%q limit %d: sole name %q, shares %d months, empty plan %t, late debt %d\n",
+				r.ID, i, l.SoleName(), l.Months(), l.IsEmptyPlan(), l.LateDebt())
+		}
+	}
+	return b.String()
+}
+
 func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 	for release := range releases {
 		sources, want := corpus(t, release)
@@ -198,7 +212,7 @@ func TestStoredRulesKeepTheirMeaning(t *testing.T) {
 		}
 		// Each release's recorded output is a prefix of the current one.
 		meaning := meaningOf(set) + budgetsOf(set) + invoicesOf(set) + enforcementOf(set) + bansOf(set) + thresholdsOf(set)
-		meaning += costsOf(set) + outagesOf(set) + plansOf(set)
+		meaning += costsOf(set) + outagesOf(set) + plansOf(set) + settlementsOf(set)
 		have := strings.Split(meaning, "\n")
 		for i, line := range strings.Split(strings.TrimSuffix(want, "\n"), "\n") {
 			if i >= len(have) || have[i] != line {
