@@ -37,6 +37,7 @@
 // From 0.11.0 on, they have imported plans, periods with imported usage, and the rule keys of cluster version 13.
 // From 0.12.0 on, they have sessions with a lineage, and in Redis the counters that a restart has kept.
 // From 0.13.0 on, they have open holds, statements and numbered batches.
+// From 0.14.0 on, they have shared billing dates, sums above 9 billion, and periods with several plans.
 //
 // The tests here open the data directories and the backup. TestFrozenSamples and TestFrozenSamplesOfBudgets
 // in regional/redisbucket open the Redis data. All set their clocks to the moment of the sample, so no lease, temporary

@@ -105,6 +105,9 @@ func TestFreeze(t *testing.T) {
 	s.importAPlan(t, "acme")
 	s.openHolds(t, "")
 	s.closeWithOverage(t, "pro=ann")
+	s.shareABillingDate(t, "ann")
+	s.exceedNarrowSums(t, "ann")
+	s.changePlans(t, "globex")
 	s.extendABlock(t)
 	s.hammer(t, "eu", "scraper")
 	s.keepCoordinator(t, "log")
@@ -123,6 +126,9 @@ func TestFreeze(t *testing.T) {
 	s.importAPlan(t, "later")
 	s.openHolds(t, "-later")
 	s.closeWithOverage(t, "pro=later")
+	s.shareABillingDate(t, "later")
+	s.exceedNarrowSums(t, "later")
+	s.changePlans(t, "globex-later")
 	s.rareRecords(t)
 	s.awaitBooks(t)
 	err := s.ctl(t, s.release, "cluster", "backup", filepath.Join(s.out, "backup.json"))
@@ -274,7 +280,8 @@ func (s *story) applyRules(t *testing.T) {
 	t.Helper()
 	text := frozenRules + fmt.Sprintf(frozenBudgets, s.dayEnds.Format("15:04"))
 	text += fmt.Sprintf(frozenInvoices, s.edited) + frozenEnforcement + frozenFailover + frozenResilience
-	text += frozenFleet + frozenTeams + frozenStrictLimits + frozenPlans + frozenServing + frozenDefaults + s.more
+	text += frozenFleet + frozenTeams + frozenStrictLimits + frozenPlans + frozenServing + frozenDefaults
+	text += frozenSettlement + s.more
 	operate(t, s.admin().ApplyRules, &quoratev1.ApplyRulesRequest{
 		Sources: []*quoratev1.Source{
 			{Name: "shop.yaml", Text: text},

@@ -41,6 +41,7 @@ var frozen = map[string]string{
 	"1e72dec5": "96f590c1f874903926842deaae74a6cda55b89b34e810468960ec6a9af672558",
 	"99cd2b25": "1ed0bf9368e5880de6d128eb24f9bb8331962ce2297d244541ec8764ccd90b4a",
 	"bc368ec4": "640790daf2cbb1ff4f5ed8f3d4aba98312485d895ca3a3dd833747eb56ad9aac",
+	"285d69d5": "b6a9910b7859d30f85a0b866baaf40303118e431596b701493a2c14f4fc2c018",
 }
 
 // eachRelease runs a test on the archive of each release.
