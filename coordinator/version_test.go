@@ -78,13 +78,13 @@ func testAnUpgradeWaitsForAllAndThenRefusesOldAgents(t *testing.T) {
 	}
 	c.agree()
 	away.node.fsm.View(func(l *ledger.Ledger) {
-		if h := l.History(); len(h) != 2 || !strings.HasPrefix(h[1].Origin.Change, "cluster version 15 → ") {
+		if h := l.History(); len(h) != 2 || !strings.HasPrefix(h[1].Origin.Change, "cluster version 16 → ") {
 			t.Errorf("have the history %+v, want the rules and one upgrade", h)
 		}
 	})
 
 	eventually(t, "the old agent is refused", func() bool { return old.sync() == nil && old.refused != nil })
-	if r := old.refused; r.Code != quota.RefusedTooOld || !strings.Contains(r.Message, "it works at cluster version 15") {
+	if r := old.refused; r.Code != quota.RefusedTooOld || !strings.Contains(r.Message, "it works at cluster version 16") {
 		t.Errorf("have the refusal %+v", r)
 	}
 	eu.must()

@@ -26,7 +26,7 @@ regions:
 
 # The leader raises the cluster version 24 hours after an upgrade, which ends the way back to the previous
 # release. This holds it, until you remove the setting or run `quoratectl cluster upgrade`.
-# cluster_version: 15
+# cluster_version: 16
 
 # Hot reload: the leader applies its rules directory on every change. Without it use `quoratectl rules apply`.
 # Invalid rules are rejected, and logged with file, line and column; a

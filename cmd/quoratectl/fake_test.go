@@ -77,7 +77,7 @@ func startCluster() (*fakeCluster, error) {
 			{ConfigVersion: 9, Time: "2026-12-02T10:00:00Z", Who: "bob@laptop", Change: "region eu: weight 2"},
 		},
 	}
-	c.limits, c.versions.cluster = firstLimits(), 15
+	c.limits, c.versions.cluster = firstLimits(), 16
 	c.past = map[uint64][]*quoratev1.Source{3: c.sources}
 	// Each cluster has an address of its own, so that nobody takes the port of a node that has stopped.
 	// All addresses have the same length, because columns of golden tables depend on it.
@@ -160,7 +160,7 @@ func (c *fakeCluster) set(word string, args ...string) error {
 		var err error
 		c.drains, err = strconv.Atoi(args[0])
 		return err
-	case word == "old": // these nodes, or the agent e1, know only version 15
+	case word == "old": // these nodes, or the agent e1, know only version 16
 		c.versions.old = args
 	case word == "version" && len(args) == 1:
 		_, err := fmt.Sscan(args[0], &c.versions.cluster)

@@ -7,7 +7,7 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// fakeVersions is the version state of a fakeCluster. Nodes and agents not listed in old support version 16.
+// fakeVersions is the version state of a fakeCluster. Nodes and agents not listed in old support version 17.
 type fakeVersions struct {
 	cluster uint32
 	old     []string
@@ -15,9 +15,9 @@ type fakeVersions struct {
 
 func (v fakeVersions) protocolOf(node string) uint32 {
 	if slices.Contains(v.old, node) {
-		return 15
+		return 16
 	}
-	return 16
+	return 17
 }
 
 type fakeUpgrades struct {
@@ -34,14 +34,14 @@ func (f fakeUpgrades) PreviewUpgrade(ctx context.Context, _ *quoratev1.PreviewUp
 	if slices.Contains(v.old, f.node.name) {
 		return &quoratev1.UpgradeResponse{From: v.cluster, To: v.cluster}, nil
 	}
-	a := &quoratev1.UpgradeResponse{From: v.cluster, To: 16}
-	if v.cluster == 15 {
+	a := &quoratev1.UpgradeResponse{From: v.cluster, To: 17}
+	if v.cluster == 16 {
 		a.Changes = []*quoratev1.VersionChange{
-			{Version: 16, Text: "One thing changes."}, {Version: 16, Text: "So does another."},
+			{Version: 17, Text: "One thing changes."}, {Version: 17, Text: "So does another."},
 		}
 	}
 	for _, name := range v.old {
-		o := &quoratev1.UpgradeObstacle{Kind: "coordinator", Name: name, Protocol: 15, Reason: "supports only version 15"}
+		o := &quoratev1.UpgradeObstacle{Kind: "coordinator", Name: name, Protocol: 16, Reason: "supports only version 16"}
 		if name == "e1" {
 			o.Kind = "agent"
 			o.Region = "eu"

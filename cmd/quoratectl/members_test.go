@@ -41,7 +41,7 @@ type election struct {
 }
 
 func (e *election) NodeStatus(context.Context, *quoratev1.NodeStatusRequest) (*quoratev1.NodeStatusResponse, error) {
-	s := &quoratev1.NodeStatusResponse{Node: "n1", Role: "leader", Ready: true, Term: 1, ClusterVersion: 16}
+	s := &quoratev1.NodeStatusResponse{Node: "n1", Role: "leader", Ready: true, Term: 1, ClusterVersion: 17}
 	if e.isOver.Load() {
 		s.Node = e.winner
 		s.Term++

@@ -100,7 +100,7 @@ func serveTLS(t *testing.T, secure *tls.Config) string {
 	t.Cleanup(server.Stop)
 	node := &fakeNode{name: "n1", address: l.Addr().String()}
 	node.cluster = &fakeCluster{leader: "n1", version: 3, nodes: map[string]*fakeNode{"n1": node}}
-	node.cluster.versions.cluster = 16
+	node.cluster.versions.cluster = 17
 	quoratev1.RegisterAdminServer(server, node)
 	go server.Serve(l)
 	return node.address

@@ -47,11 +47,6 @@ func CheckBlock(entries []Entry) error {
 // BlockKeys returns the block keys for an operator's entries: one with the literal values, and one with the normalized
 // values if the first would not match those. Values may be digests (see DigestIn). Errors wrap ErrBlock.
 func (s *Set) BlockKeys(domain string, entries []Entry) ([]quota.Key, error) {
-	return s.BlockKeysAt(quota.NewestVersion, domain, entries)
-}
-
-// BlockKeysAt is BlockKeys for a cluster of a version.
-func (s *Set) BlockKeysAt(cluster quota.ClusterVersion, domain string, entries []Entry) ([]quota.Key, error) {
 	if !s.HasDomain(domain) {
 		names := s.Domains()
 		return nil, fmt.Errorf("%w: no document defines the domain %s%s%s", ErrBlock, quoted(domain), listed("; loaded", names), didYouMean(domain, names))
@@ -60,11 +55,8 @@ func (s *Set) BlockKeysAt(cluster quota.ClusterVersion, domain string, entries [
 	if err := CheckBlock(entries); err != nil {
 		return nil, err
 	}
-	mark := partlyBlocked
-	if cluster < quota.SettlementVersion { // older agents look up only the network of a client
-		mark = ""
-	}
-	keys := blockKeys(domain, entries, mark, func(i int) bool { return s.domains[domain].hides[entries[i].Key] })
+	isHashed := func(i int) bool { return s.domains[domain].hides[entries[i].Key] }
+	keys := blockKeys(domain, entries, partlyBlocked, isHashed)
 	if i := slices.IndexFunc(keys, func(k quota.Key) bool { return len(k) > maxBlockKey }); i >= 0 {
 		return nil, fmt.Errorf("%w: it is %d bytes long, but the maximum is %d; use fewer entries", ErrBlock, len(keys[i]),
 			maxBlockKey)

@@ -52,7 +52,7 @@ func TestSpellingsOfAPathShareARateLimit(t *testing.T) {
 	if have, _ := counterOf(t, set, quota.NewestVersion, sent, 1); have != "path=/auth/Token" {
 		t.Errorf("the account has moved to %s", have)
 	}
-	if have, _ := counterOf(t, set, quota.OldestVersion, sent, 0); have != "path=/auth/Token" {
+	if have, _ := counterOf(t, set, quota.DefaultsVersion, sent, 0); have != "path=/auth/Token" {
 		t.Errorf("beside older agents: have %s", have)
 	}
 }

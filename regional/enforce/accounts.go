@@ -24,8 +24,6 @@ type Charges struct {
 	// means that no list was made, because the request is no reservation or the coordinators count no budgets. Then the
 	// rules at the time of the settlement choose the budgets.
 	Accounts []Account
-	// MayAnchor says that the region has no agent of 0.13.0: see settle.ReservationID.
-	MayAnchor bool
 }
 
 // Account is a budget that a descriptor has charged, with its plan and unit at that time. Ids of reservations have it

@@ -16,6 +16,7 @@ import (
 // entries, or read snapshots, backups and the rules in them.
 var storedDataReaders = []string{
 	"coordinator/quota/version.go", "coordinator/migration.go", "coordinator/restore.go",
+	"coordinator/upgrade_rules.go",
 	"coordinator/core/ledger/*", "coordinator/core/fsm/*", "coordinator/backup/*", "coordinator/rules/*",
 	"coordinator/core/budget/*", "coordinator/quota/usage/*",
 }

@@ -319,16 +319,6 @@ func (b *Books) CustomerHasDate(k quota.Key) bool {
 	return b.billingDateOf(k, rules.Anchor{}, b.limitOf(k)).holder != nil
 }
 
-// PeriodsToMove counts the accounts of a shard that get other periods once they inherit their customer's date.
-func (b *Books) PeriodsToMove(shard int) (n int) {
-	for _, a := range b.shards[shard].accounts.all {
-		if d := b.dateFollowedBy(a); d.holder != nil && !b.limitOf(a.key).SamePeriods(a.anchor(), d.anchor) {
-			n++
-		}
-	}
-	return n
-}
-
 // hasDatesToShare reports whether some account may have a date to inherit.
 func (b *Books) hasDatesToShare() bool {
 	for domain := range b.shapes {

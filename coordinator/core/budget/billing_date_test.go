@@ -165,7 +165,7 @@ func TestARenewalOfOneBudgetLeavesTheCustomerItsDate(t *testing.T) {
 	w.wantEnd("2027-01-20", acmeCap, acmeSMS, acmeKey)
 }
 
-func TestTheUpgradeMovesThePeriodsThatItHasCounted(t *testing.T) {
+func TestTheMigrationToVersion16MovesPeriodsToTheBillingDate(t *testing.T) {
 	w := newWorldAt(t, quota.DefaultsVersion, 1, organisations, "eu")
 	w.pass(quota.Second)
 	w.setDate(acmeTokens, 20260117)
@@ -174,13 +174,6 @@ func TestTheUpgradeMovesThePeriodsThatItHasCounted(t *testing.T) {
 	w.chargeEach(7, acmeTokens, acmeSMS, acmeCap, acmeKey, acmeTeam, acmeWeekly, otherKey)
 	w.tickAfter(hour)
 	w.wantEnd("2027-02-01", acmeTeam)
-	moving := 0
-	for shard := range usage.Shards {
-		moving += w.books.PeriodsToMove(shard)
-	}
-	if moving != 2 {
-		t.Errorf("%d periods are to move, want those of the key and the team", moving)
-	}
 
 	w.upgradeTo(quota.SettlementVersion)
 	finishEdit(t, w.books)

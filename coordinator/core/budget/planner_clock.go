@@ -184,7 +184,7 @@ func (c *clock) agentTime(now, at quota.Micros, b *Books) quota.Micros {
 // late.
 func (c *clock) addAgentTime(now quota.Micros, b *Books, post *Command) {
 	at := max(post.Now, b.now)
-	if b.cfg.Cluster >= quota.SettlementVersion && c.aheadOfAgents(now, at) > 0 {
+	if c.aheadOfAgents(now, at) > 0 {
 		post.AgentTime = c.agentTime(now, at, b)
 	}
 }

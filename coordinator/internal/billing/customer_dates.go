@@ -52,9 +52,6 @@ type spread struct {
 // resolve finds the accounts of an order. It does not verify leadership.
 func (s *Service) resolve(f *customerFinder, o order) (sp spread, err error) {
 	w := f.find(o.row)
-	if f.config.Cluster() < quota.SettlementVersion {
-		w.budgets = nil
-	}
 	cannotMoveOne := w.oneErr == nil && !o.moves(w.one.terms) && (o.renews || o.row.Anchor != nil)
 	sp.isNamed = w.isNamed || cannotMoveOne && o.needsOneBudget() && len(w.budgets) > 1
 	if !sp.isNamed {
@@ -160,7 +157,7 @@ func changesAnchor(c budget.Change, r *budget.Record) bool {
 // confineAnchor decides whether the anchor that an order sets is only that of its budget. The date of a named budget is
 // the customer's if all their other budgets then have it too. pending has the anchors that other rows set.
 func (sp *spread) confineAnchor(v View, pending map[quota.Key]rules.Anchor) {
-	if sp.change.Anchor == nil || !sp.found.terms.SharesPeriods() || v.Ledger.Version() < quota.SettlementVersion {
+	if sp.change.Anchor == nil || !sp.found.terms.SharesPeriods() {
 		return
 	}
 	books := v.Ledger.Books()

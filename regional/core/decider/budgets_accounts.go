@@ -36,7 +36,6 @@ func (t *task) charges() (c enforce.Charges) {
 	}
 	if len(c.Accounts) > 0 {
 		c.At = t.plan.plannedAt
-		c.MayAnchor = t.snap.Cluster >= quota.SettlementVersion
 	}
 	return c
 }

@@ -52,9 +52,6 @@ func (t *task) useUp(ctx context.Context, it *item, rest quota.Tokens) {
 	ask.Debt = 0
 	ask.Settle = true
 	it.account.until = usage.Forfeit
-	if t.snap.Cluster < quota.SettlementVersion { // a hold is not billed either, but it expires
-		it.account.until = t.holdUntil(it.limit)
-	}
 	var s step
 	s.add(it, &ask)
 

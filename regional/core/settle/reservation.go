@@ -14,20 +14,20 @@ import (
 type Reservation struct {
 	// Waived has bit i set if descriptor i was admitted without a charge. There are at most 64 descriptors.
 	Waived uint64
-	// At is the Unix time of the charge. It is 0 in the ids of release 0.2.0.
+	// At is the Unix time of the charge.
 	At quota.Micros
-	// Accounts are the budgets that were charged. It is nil in the ids of release 0.3.0 and older.
+	// Accounts are the budgets that were charged. It is nil if they do not fit into the id.
 	Accounts []enforce.Account
 	// HasFinal says that some account has held the estimate, or left it out. It stands in for Accounts if that is dropped.
 	HasFinal bool
-	// IsAnchored is for ReservationID. It is false before cluster version 16.
+	// IsAnchored is for ReservationID. It is true if the reservation names accounts, except in an id in JSON.
 	IsAnchored bool
 }
 
 // Reserve returns the reservation for an admitted request that has Reserves set. wall is the present Unix time, which
 // is used if the decision has no time of its own.
 func Reserve(d *enforce.Decision, wall quota.Micros) Reservation {
-	r := Reservation{At: cmp.Or(d.Charges.At, wall), Accounts: d.Charges.Accounts, IsAnchored: d.Charges.MayAnchor}
+	r := Reservation{At: cmp.Or(d.Charges.At, wall), Accounts: d.Charges.Accounts}
 	for i := range d.Statuses {
 		if !d.Statuses[i].Charged() {
 			r.Waived |= 1 << i
@@ -38,6 +38,7 @@ func Reserve(d *enforce.Decision, wall quota.Micros) Reservation {
 	if len(r.Accounts) > enforce.MaxAccounts || slices.ContainsFunc(r.Accounts, unfit) {
 		r.Accounts = nil
 	}
+	r.IsAnchored = len(r.Accounts) > 0
 	return r
 }
 

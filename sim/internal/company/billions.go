@@ -19,12 +19,9 @@ func (c *Company) startBillions() {
 	every((*Company).serveWholesale, 2, 6)(c)
 }
 
-// hasWideSums reports whether the books promise sums beyond quota.MaxTokens, besides those of invoices.
-func (c *Company) hasWideSums() bool { return c.cluster.Ledger().Version() >= quota.SettlementVersion }
-
 // takeLargeCost reports whether an ordinary customer may have another cost of billions.
 func (c *Company) takeLargeCost() bool {
-	if c.largeCosts == maxLargeCosts || !c.hasWideSums() {
+	if c.largeCosts == maxLargeCosts {
 		return false
 	}
 	c.largeCosts++

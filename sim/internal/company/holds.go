@@ -62,12 +62,6 @@ func (c *Company) expireHolds(cust *customer) {
 	cust.holds = slices.DeleteFunc(cust.holds, func(h *hold) bool { return h.amount == 0 })
 }
 
-// tellsHoldsApart reports whether the cluster version has the books record the region of a hold, and leave holds out of
-// refusals.
-func (c *Company) tellsHoldsApart() bool {
-	return c.cluster.Ledger().Current().Cluster() >= quota.SettlementVersion
-}
-
 // withRequestsOfHolds adds an entry without costs for each hold that names a plan. A store reports the plan and the
 // time of a reservation in such an entry, but the copy that an agent sends after a loss has them in the hold itself.
 func withRequestsOfHolds(entries []usage.Entry) []usage.Entry {
@@ -84,10 +78,7 @@ func withRequestsOfHolds(entries []usage.Entry) []usage.Entry {
 func (c *Company) readHold(region string, e usage.Entry, steps map[string]*invoicecheck.Step) {
 	owner := c.audit.owners[e.Key]
 	s := steps[owner]
-	h := invoicecheck.Hold{Net: int64(e.Net), Until: int64(e.Until)}
-	if c.tellsHoldsApart() {
-		h.Region = region
-	}
+	h := invoicecheck.Hold{Net: int64(e.Net), Until: int64(e.Until), Region: region}
 	if e.Until == usage.OldestHolds {
 		h.Until = 0
 	}

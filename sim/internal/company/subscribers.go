@@ -97,12 +97,9 @@ func (c *Company) serveSubscriber() {
 func (c *Company) changeSubscription() {
 	s := draw.OneOf(c.rand, c.subscribers...)
 	account := draw.OneOf(c.rand, mainProduct, mainProduct, mainProduct, secondProduct, yearlyBudget, spendingCap)
-	if !c.sharesPeriods() { // the other accounts get this date with the upgrade
-		account = mainProduct
-	}
 	change := budget.Change{Key: s.accounts[account].key, OwnAnchor: account == secondProduct || account == yearlyBudget}
 	change.Anchor = new(draw.OneOf[rules.Date](c.rand, 0, 20260117, 20260317, 20260131))
-	if c.sharesPeriods() && c.rand.IntN(2) == 0 {
+	if c.rand.IntN(2) == 0 {
 		now := unixTime(c.clock.Wall())
 		c.orders++
 		change.Renewal = fmt.Sprint("renewal-", c.orders)
@@ -110,10 +107,6 @@ func (c *Company) changeSubscription() {
 		change.AnchorTime = rules.TimeOfDayOf(now)
 	}
 	c.amend(change)
-}
-
-func (c *Company) sharesPeriods() bool {
-	return c.cluster.Ledger().Version() >= quota.SettlementVersion
 }
 
 func unixTime(at quota.Micros) time.Time { return time.UnixMicro(int64(at)).UTC() }
@@ -171,7 +164,7 @@ func dateOf(a rules.Anchor) time.Time {
 func (c *Company) checkSubscribers(books *budget.Books) {
 	now := unixTime(books.Now())
 	for _, s := range c.subscribers {
-		if !c.isChecked(s) || !c.sharesPeriods() {
+		if !c.isChecked(s) {
 			continue
 		}
 		s.books.Pass(now)

@@ -12,7 +12,6 @@ import (
 	"github.com/quorate/quorate/regional/core/settle"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
-	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // wholesaler is a customer whose calls all cost billions, under a rule that never denies and is never edited. Their
@@ -26,8 +25,6 @@ type wholesaler struct {
 	// closed has the closed periods that the export has shown, by their end.
 	closed  map[quota.Micros]wholesaleInvoice
 	running wholesaleInvoice
-	// narrowRefunds sums their refunds that were booked before cluster version 16.
-	narrowRefunds int64
 	// firstCall is the Unix time of their first request.
 	firstCall quota.Micros
 	// isRestored is set once a restore has ended the checks.
@@ -36,9 +33,6 @@ type wholesaler struct {
 
 // wholesaleInvoice is a period's charges less the corrections that came in it, and its unplaced refunds.
 type wholesaleInvoice struct{ net, unplaced int64 }
-
-// mayHideUnplaced reports whether unplaced has reached the amount at which it stops before cluster version 16.
-func (i wholesaleInvoice) mayHideUnplaced() bool { return i.unplaced >= int64(enforce.MaxCost) }
 
 const (
 	wholesaleMeter = "bytes"
@@ -80,7 +74,7 @@ func (c *Company) serveWholesale() {
 		cost := billion + c.rand.Uint64N(enforce.MaxCost-billion+1)
 		c.clock.After(c.clock.Between(0, quota.Second), func() {
 			// The reservations of a meter are refunded after later charges.
-			c.callWholesale(w, r, cost, w.rule == wholesaleMeter && c.hasWideSums() && c.rand.IntN(2) == 0)
+			c.callWholesale(w, r, cost, w.rule == wholesaleMeter && c.rand.IntN(2) == 0)
 		})
 	}
 }
@@ -149,15 +143,6 @@ func (c *Company) loseWholesale(e usage.Entry) {
 	}
 }
 
-// bookWholesale takes an entry that the books have booked, if it is a wholesaler's.
-func (c *Company) bookWholesale(key quota.Key, net quota.Tokens) {
-	for _, w := range c.wholesalers {
-		if w.key() == key && net < 0 && !c.hasWideSums() {
-			w.narrowRefunds += wholeTokens(quota.TotalOf(-net))
-		}
-	}
-}
-
 func wholeTokens(t quota.Total) int64 { return t.Tokens.Floor() + t.Carry }
 
 // exportWholesale reads the wholesalers' invoices.
@@ -192,7 +177,10 @@ func (c *Company) checkWholesale() {
 				c.report.Count("periods of 10^14 that are checked")
 			}
 		}
-		most := w.most + c.excuseUnplaced(w, unplaced)
+		most := w.most
+		if c.clock.Wall()-w.firstCall > keepsInvoicesFor { // a refund may have come after its period has left the export
+			most += unplaced
+		}
 		switch {
 		case net < w.least:
 			c.report.Violate("Underbilled", "%s is invoiced %d, but was served at least %d", w.key(), net, w.least)
@@ -202,20 +190,4 @@ func (c *Company) checkWholesale() {
 			c.report.Count("wholesalers who are checked to the token")
 		}
 	}
-}
-
-// excuseUnplaced returns how much of a wholesaler's unplaced refunds may be missing from their invoices.
-func (c *Company) excuseUnplaced(w *wholesaler, unplaced int64) int64 {
-	if w.narrowRefunds > 0 && slices.ContainsFunc(w.invoices(), wholesaleInvoice.mayHideUnplaced) {
-		c.tolerances.Apply(tolerance.NarrowRefund, w.key())
-		unplaced += w.narrowRefunds
-	}
-	if c.clock.Wall()-w.firstCall > keepsInvoicesFor {
-		return unplaced
-	}
-	excused := min(unplaced, w.narrowRefunds)
-	if excused > 0 {
-		c.tolerances.Apply(tolerance.NarrowRefund, w.key())
-	}
-	return excused
 }

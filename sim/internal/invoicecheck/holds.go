@@ -39,11 +39,8 @@ func (h *holdState) byExpiry() map[int64]bounds {
 }
 
 // denyingHeld returns the range of the part of Statement.Held that counts for the event of a refusal. That is late
-// usage in doubt, and the estimates of running calls only before cluster version 16.
+// usage in doubt, and not the estimates of running calls.
 func (c *customerState) denyingHeld(s *Step) bounds {
-	if s.HoldsCauseRefusals {
-		return bounds{s.After.Held, s.After.Held}
-	}
 	return bounds{most: min(s.After.Held, c.mostInDoubt(s))}
 }
 

@@ -113,21 +113,12 @@ func (c *customerState) beginLine(s *Step, ended []Period) {
 		l.most = bookkeeper.Seats{Forgiven: max(0, was.Included-covered.least)}
 		l.excessAtReset += was.Overage
 	}
-	if len(s.Merged) > 0 && s.MergeForgetsLimits {
-		l.forgetLimits(max(0, was.Included-c.coveredIn(was.Start).most))
-	}
 	l.least.Imported += s.Order.Used
 	l.most.Imported += s.Order.Used
 	for _, charge := range s.Merged { // it counts against the limit, but turns nothing into overage
 		l.least.Imported += max(0, charge.Net)
 		l.most.Forgiven = max(l.most.Forgiven, was.Included)
 	}
-}
-
-// forgetLimits lets what has been included so far use up the limit, even if it was served under a higher one.
-func (l *lineState) forgetLimits(included int64) {
-	kept := min(included, l.least.Entitlement(0))
-	l.least = bookkeeper.Seats{Forgiven: kept, Imported: l.least.Imported + max(0, kept-l.least.Forgiven)}
 }
 
 // checkLine checks how the running period's charges are divided. Call it after checkAmounts.

@@ -21,14 +21,12 @@ func TestAPlanCountsByTheStartThatItsPeriodEndsUpWith(t *testing.T) {
 }
 
 // 80 were served under a limit of 300, and 30 are merged. Then the limit is lowered to 100.
-func TestOnlyAMergeBeforeVersion16ForgetsAHigherLimit(t *testing.T) {
-	for forgets, want := range map[bool]int64{false: 150, true: 80} {
-		c := new(customerState)
-		c.last = Statement{Running: Period{Charged: 80, Included: 80}, HasRecord: true}
-		c.line.least.Serve(80, 300)
-		c.beginLine(&Step{Merged: []Charge{{Net: 30}}, MergeForgetsLimits: forgets}, nil)
-		if have := c.line.least.Entitlement(100); have != want {
-			t.Errorf("if it forgets: %v, at least %d are included, want %d", forgets, have, want)
-		}
+func TestAMergeKeepsWhatWasUsedUnderAHigherLimit(t *testing.T) {
+	c := new(customerState)
+	c.last = Statement{Running: Period{Charged: 80, Included: 80}, HasRecord: true}
+	c.line.least.Serve(80, 300)
+	c.beginLine(&Step{Merged: []Charge{{Net: 30}}}, nil)
+	if have := c.line.least.Entitlement(100); have != 150 {
+		t.Errorf("at least %d are included, want 150", have)
 	}
 }

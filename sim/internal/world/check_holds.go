@@ -25,7 +25,7 @@ const (
 // checkHoldsExpire checks the promise Hold at the end of a healed run. A customer's calls crash in two regions, one of
 // which is then silent for longer than holds last. Only its own hold stays, and only under a strict budget.
 func (w *World) checkHoldsExpire() {
-	if w.company == nil || len(w.regions) < 2 || w.truth.Current().Cluster() < quota.SettlementVersion {
+	if w.company == nil || len(w.regions) < 2 {
 		return
 	}
 	if slices.ContainsFunc(w.regions, (*region).cannotReport) || len(w.audit.violations) > 0 {

@@ -38,7 +38,6 @@ type blocksService struct {
 // blocksEdit is a change to the blocks under construction, with a snapshot of the leader's state.
 type blocksEdit struct {
 	set     *rules.Set
-	cluster quota.ClusterVersion
 	before  ledger.Blocks
 	regions []string
 	op      ledger.SetBlocks
@@ -75,7 +74,7 @@ func (s blocksService) AddBlocks(ctx context.Context, req *quoratev1.AddBlocksRe
 		e.op.Until = until
 		e.resp.Until = billing.Timestamp(quota.Micros(until) * quota.Second)
 		for i, entries := range all {
-			keys, err := e.set.BlockKeysAt(e.cluster, req.GetDomain(), entries)
+			keys, err := e.set.BlockKeys(req.GetDomain(), entries)
 			if err != nil {
 				return keyError(i, len(all), err)
 			}
@@ -202,7 +201,6 @@ func (s blocksService) change(ctx context.Context, verb string, req blocksReques
 func (s blocksService) prepare(ctx context.Context, req blocksRequest, e *blocksEdit) (err error) {
 	if err := s.node.Read(ctx, func(v rpc.View) {
 		e.set = v.Ledger.Current().Rules()
-		e.cluster = v.Ledger.Version()
 		e.before = v.Ledger.Blocks()
 		for _, r := range v.Ledger.Regions() {
 			if !v.Ledger.Leaves(r) {

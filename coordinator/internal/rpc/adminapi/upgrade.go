@@ -14,7 +14,6 @@ import (
 	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/internal/rpc/agentapi"
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/text/shell"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -29,31 +28,12 @@ type clusterService struct {
 
 // PreviewUpgrade implements quoratev1.ClusterServer.
 func (c clusterService) PreviewUpgrade(ctx context.Context, req *quoratev1.PreviewUpgradeRequest) (*quoratev1.UpgradeResponse, error) {
-	resp, err := c.preview(ctx, req.GetVersion())
-	const sharing = uint32(quota.SettlementVersion)
-	if err != nil || resp.GetFrom() >= sharing || resp.GetTo() < sharing || c.cfg.Books == nil {
-		return resp, err
-	}
-	moving, err := c.periodsToMove()
-	if err != nil {
-		return nil, rpc.ToStatus(c.node, err)
-	}
-	text := fmt.Sprintf("Running periods whose end moves to their customer's billing date: %d.", moving)
-	resp.Changes = append(resp.Changes, &quoratev1.VersionChange{Version: sharing, Text: text})
-	return resp, nil
-}
-
-// periodsToMove counts the accounts that will inherit another billing date. It locks the books for one shard at a time.
-func (s *Service) periodsToMove() (n int, err error) {
-	for shard := 0; shard < usage.Shards && err == nil; shard++ {
-		err = s.cfg.Books.Peek(func(v rpc.View) { n += v.Ledger.Books().PeriodsToMove(shard) })
-	}
-	return n, err
+	return c.preview(ctx, req.GetVersion())
 }
 
 // Upgrade implements quoratev1.ClusterServer.
 func (c clusterService) Upgrade(ctx context.Context, req *quoratev1.UpgradeRequest) (*quoratev1.UpgradeResponse, error) {
-	resp, err := c.PreviewUpgrade(ctx, &quoratev1.PreviewUpgradeRequest{Version: req.GetVersion()})
+	resp, err := c.preview(ctx, req.GetVersion())
 	if err != nil || resp.GetFrom() == resp.GetTo() || len(resp.GetObstacles()) > 0 {
 		return resp, err
 	}

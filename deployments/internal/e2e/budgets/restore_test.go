@@ -13,12 +13,12 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-// TestABackupFromBeforeAnUpgradeRestores takes a backup at cluster version 15, and restores it while Redis and the
+// TestABackupFromBeforeAnUpgradeRestores takes a backup at cluster version 16, and restores it while Redis and the
 // agents have unreported usage of the newest version. The invoices must have exactly all usage but that which the lost
 // cluster had booked after the backup, also through a second upgrade.
 func TestABackupFromBeforeAnUpgradeRestores(t *testing.T) {
 	t.Parallel()
-	held := []string{"--cluster-version", "15"}
+	held := []string{"--cluster-version", "16"}
 	s := startSite(t, meteredRules, redistest.Run(t).URL(), []string{harness.PatientRedis}, held)
 	upgrade := func() { s.do(t, "cluster", "upgrade", "--yes") }
 	backedUp := s.serveDuring(func() {})

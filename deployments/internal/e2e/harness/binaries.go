@@ -59,8 +59,8 @@ func Binary(t testing.TB, name string) string {
 	return filepath.Join(Binaries(t), name)
 }
 
-// PreviousRelease is the commit of 0.13.0, the only release that may run beside the working tree.
-const PreviousRelease = "bc368ec4"
+// PreviousRelease is the commit of 0.14.0, the only release that may run beside the working tree.
+const PreviousRelease = "285d69d5"
 
 // Released returns a directory with the binaries of a commit. It builds them into .cache, unless they are there.
 func Released(t testing.TB, commit string) string {

@@ -2,5 +2,5 @@
 await_agents 4
 
 #@ Do not put this off
-says 'cluster version 16' quoratectl cluster status
+says 'cluster version 17' quoratectl cluster status
 await_agents 4
