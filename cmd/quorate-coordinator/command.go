@@ -104,7 +104,7 @@ func command() *cobra.Command {
 		"    --tls-cert certs/coordinator-c1.crt --tls-key certs/coordinator-c1.key --tls-ca certs/ca.crt\n" +
 		"  QUORATE_NODE=c1 quorate-coordinator --config coordinator.yaml"
 	s := settings.New(&o)
-	s.Refuse(settings.RemovedTLS("raft_tls", "grpc_tls"))
+	s.RefuseTLSVariables("raft_tls", "grpc_tls")
 	s.Attach(root)
 	root.RunE = func(c *cobra.Command, _ []string) error {
 		if err := s.Load(); err != nil {

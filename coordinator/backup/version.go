@@ -9,6 +9,3 @@ func marksRestoredPeriods(v quota.ClusterVersion) bool { return v >= quota.Invoi
 
 // hasBlocks reports whether the cluster can store blocks.
 func hasBlocks(v quota.ClusterVersion) bool { return v >= quota.CustomerVersion }
-
-// HasEvents reports whether a backup of this version has the undelivered events. 0.12.0 would refuse the field.
-func HasEvents(v quota.ClusterVersion) bool { return v >= quota.DefaultsVersion }

@@ -223,15 +223,6 @@ func TestAFullLogLeavesChargesToEntries(t *testing.T) {
 	r.wantBooked(long, 12)
 }
 
-func TestAChargeLogLocksOutOlderAgents(t *testing.T) {
-	t.Parallel()
-	r := newLoggingRegion(t)
-	r.charge("ann", 1)
-	if have := r.store.client.Load().HGet(t.Context(), r.store.names().state, "layout").Val(); have != "2" {
-		t.Errorf("have layout %q, want 2", have)
-	}
-}
-
 func TestDetoursAreRememberedForAWhile(t *testing.T) {
 	ann := &group{identity: 1, budgets: []usage.Check{{Key: "ann#day"}}}
 	sameLine := &group{identity: 2, budgets: []usage.Check{{Key: "ann#month"}}}

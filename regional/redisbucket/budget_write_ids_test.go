@@ -37,28 +37,6 @@ func TestTheFirstHoldOrPlanLocksOlderAgentsOut(t *testing.T) {
 	}
 }
 
-func TestTheFirstWriteIDLocksOlderAgentsOut(t *testing.T) {
-	s := openAt(t, shared.URL(), nil)
-	giveTables(t, s.Budgets(), 100)
-	for _, step := range []struct {
-		ask    usage.Check
-		layout string
-	}{
-		{spend("ann", 1), "1"},
-		{withWriteID(spend("ann", 500), 1), "1"}, // it is denied
-		{withWriteID(spend("ann", 1), 2), "2"},
-	} {
-		mustTake(t, s.Budgets(), step.ask)
-		if have, err := shared.Do("HGET", s.names().state, "layout"); err != nil || have != step.layout {
-			t.Errorf("after %+v: have layout %q, %v; want %s", step.ask, have, err, step.layout)
-		}
-	}
-	want := []usage.WriteIDSet{usage.NewWriteIDSet(42, 2)}
-	if have := sealAll(t, s.Budgets())[0].WriteIDs; !reflect.DeepEqual(have, want) {
-		t.Errorf("have %v, want %v", have, want)
-	}
-}
-
 func TestACorruptBatchWithWriteIDsIsDiscardedWhole(t *testing.T) {
 	for _, field := range []string{"#t42", "#2", "ann#day"} {
 		t.Run(field, func(t *testing.T) {
@@ -235,11 +213,6 @@ func TestWriteIDsAreChunked(t *testing.T) {
 		mustTake(t, r.store.budgets, asks[0])
 		series = asks[0].WriteID.Series
 		stored = append(stored, asks[0].WriteID.Number)
-	}
-	r.do("DEL", r.annsLine().head+":view")
-	r.charge("ann", 1) // building a view must not lower the layout
-	if have := do(t, r.store, "HGET", r.store.names().state, "layout"); have != "3" {
-		t.Errorf("have layout %v, want 3", have)
 	}
 	rewritten := do(t, r.store, "HGET", r.annsLine().head+":1", string(appendWriteIDsField(nil, series))).(string)
 	if len(rewritten) >= 300 {

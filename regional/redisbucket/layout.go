@@ -18,15 +18,12 @@ import (
 // correct. Every script compares the number before it writes anything. So from the moment that a
 // later release raises it, these agents leave the data alone, and decide as they do without Redis.
 //
-// Layout 2 adds write IDs and charge logs to the lines of budgets, for cluster version 10. An older agent would report
-// a batch without them, so the copies would be billed too, and the log not at all. A script raises the number before it
-// writes either, so no replica or snapshot has one without the other. Data of layout 1 is valid in layout 2.
-//
-// Layout 3 adds chunks of write IDs (budget_write_ids.go), for cluster version 11. An older agent would discard their
-// batch as corrupt. The first chunk raises the number, and all earlier data stays valid.
+// Stored data can have layout 2, with write IDs and charge logs, or layout 3, with chunks of write IDs. Both are valid
+// as they are, and no script raises the number to either.
 //
 // Layout 4 adds holds and the ids of plans, for cluster version 15. An older agent would bill a hold, and discard an
-// entry with a plan as corrupt. The first of either raises the number, and all earlier data stays valid.
+// entry with a plan as corrupt. A script raises the number before it writes either, so no replica or snapshot has one
+// without the other. All earlier data stays valid.
 //
 // Layout 5 adds the held amount to hints, for cluster version 16. An older agent would take such a hint for none, and
 // so for no usage. The first one raises the number, and all earlier data stays valid.

@@ -69,8 +69,8 @@ var customerMutants = []Mutant{{
 	Breaks: "A hint leaves out the usage above the last plan, which a larger one then admits again.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_hint.go",
-		Old:  "if t.version.clipsHint(a) {",
-		New:  "if true {",
+		Old:  "if a.isPrepaid() {\n\t\tused -= ",
+		New:  "if true {\n\t\tused -= ",
 	}},
 	Test: Test{"coordinator/core/budget", "TestABalanceHidesNoUsageFromALargerPlan"},
 }, {

@@ -61,10 +61,6 @@ func (s *Settings) applyFile(path string) Problems {
 			continue
 		}
 		first[k.Value] = k.Line
-		if r, ok := s.findRemoved(k.Value); ok {
-			all = append(all, at(k, "key %s: %s", k.Value, r.message(r.Successor)))
-			continue
-		}
 		f := byKey[k.Value]
 		if f == nil {
 			all = append(all, at(k, "unknown key %q%s", k.Value, suggest.DidYouMean(k.Value, known)))

@@ -272,7 +272,6 @@ type accountBehaviour interface {
 	endOfLatePeriods(a *account, lastRequest quota.Micros) quota.Micros
 	startOfUnusedPeriod(t *accountContext, a *account, end quota.Micros) quota.Micros
 	movePeriod(t *accountContext, a *account, w rules.Window)
-	clipsHint(a *account) bool
 	needsMonth(a *account) bool
 	keepsIdlePeriod(a *account) bool
 	overdrawnAtEnd(a *account) quota.Tokens

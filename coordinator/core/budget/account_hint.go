@@ -61,7 +61,9 @@ func (a *account) hintedUsage(t *accountContext, terms usage.Terms) quota.Tokens
 	debt := max(0, -balance)
 	used = usage.Add(used, debt)
 	used = usage.Add(used, a.claimedRefunds(t))
-	if t.version.clipsHint(a) {
+	// Usually the region leaves out the usage above the plan, because its next request may have a larger plan or newer
+	// rules. A prepaid budget has no plan.
+	if a.isPrepaid() {
 		used -= terms.AbovePlan(a.capacity().Burst, used)
 	}
 	return used
@@ -80,10 +82,6 @@ func (a *account) claimedRefunds(t *accountContext) (claimed quota.Tokens) {
 	}
 	return min(claimed, c.Paid)
 }
-
-// clipsHint reports whether a hint leaves out Terms.AbovePlan. Usually the region does that, because its next request
-// may have a larger plan or newer rules. A prepaid budget has no plan.
-func (newestVersion) clipsHint(a *account) bool { return a.isPrepaid() }
 
 // terms returns the customer's settings that regions need. The period is left out where they can derive it from the
 // rule. Ended periods must have been closed first (rolledOver).

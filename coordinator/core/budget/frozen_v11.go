@@ -45,9 +45,6 @@ func (version11) limitPostponing(_ *Books, _ *region, all []Booking) []Booking {
 // indexPlans finds none, so an account keeps the limit that its last request named, whatever becomes of that plan.
 func (version11) indexPlans(*rules.Set) planIndex { return planIndex{} }
 
-// clipsHint is for agents of 0.8.0 and older, which can count usage above the plan against the balance.
-func (version11) clipsHint(*account) bool { return true }
-
 // Version 11 differs in merging accounts:
 
 // staysBehind lets a later rename move the periods of a merged account to its successor, if that has become idle.

@@ -5,8 +5,7 @@ import (
 	ledgerv1 "github.com/quorate/quorate/proto/ledger/v1"
 )
 
-// fromGenerations returns nil if there are none, so that older releases can read what a cluster of their version
-// writes.
+// fromGenerations returns nil if there are none, which keeps the stored form of entries and snapshots without them.
 func fromGenerations(all quota.Generations) *ledgerv1.Generations {
 	if all.IsZero() {
 		return nil

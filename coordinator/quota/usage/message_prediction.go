@@ -55,7 +55,7 @@ func (p *Prediction) covers(h *Hint) bool {
 		return false
 	}
 	total := h.Terms.Total(p.Limit)
-	// With a balance, hints may cap the usage at the plan's limit (clipsHint). So after a change of plans, the
+	// With a balance, hints may cap the usage at the plan's limit (Terms.AbovePlan). So after a change of plans, the
 	// difference can be this region's own usage.
 	if p.Used >= h.Used || h.Terms.Balance > 0 || NearsItsEnd(total-h.Used, total) {
 		return p.Used == h.Used

@@ -16,7 +16,7 @@ import (
 // two with different numbers could each win a part:
 //
 //	an anchored reservation   the partition of its first account
-//	any other id              a shared mark without amounts, its intent. Agents of 0.13.0 have their marks there too
+//	any other id              a shared mark without amounts, its intent
 
 // Plan is a decider.Settlement.
 type Plan interface {
@@ -55,7 +55,6 @@ func (s *Settler) apply(ctx context.Context, a *attempt, into *enforce.Decision)
 		}
 		outcome, err = s.follow(ctx, a, p)
 		if outcome == settled {
-			s.keepEarlier(a, p.Incarnation())
 			p.End(ctx, into)
 		} else {
 			p.End(ctx, nil)
@@ -78,7 +77,7 @@ func (s *Settler) follow(ctx context.Context, a *attempt, p Plan) (outcome strin
 		}
 	}
 	if s.cfg.Marks.Partitions() == 1 {
-		return s.take(ctx, a, p, 0, a.mark.applied(enforce.SharedMark))
+		return s.take(ctx, a, p, 0, a.mark.in(enforce.SharedMark))
 	}
 	order := slices.Collect(p.Partitions().Each())
 	if a.isAnchored && len(a.req.Accounts) > 0 {
@@ -87,7 +86,7 @@ func (s *Settler) follow(ctx context.Context, a *attempt, p Plan) (outcome strin
 		return s.takeEach(ctx, a, p, slices.Insert(order, 0, anchor))
 	}
 	if len(order) == 0 && a.intent == "" {
-		return s.take(ctx, a, p, 0, a.mark.applied(enforce.SharedMark))
+		return s.take(ctx, a, p, 0, a.mark.in(enforce.SharedMark))
 	}
 	if a.intent == "" {
 		a.intent = intentOf(a, p)
@@ -124,7 +123,7 @@ func (s *Settler) claim(ctx context.Context, m mark, value string) (outcome stri
 func (s *Settler) takeEach(ctx context.Context, a *attempt, p Plan, order []int) (outcome string, err error) {
 	outcome = repeated
 	for _, partition := range order {
-		last, err := s.take(ctx, a, p, partition, a.mark.applied(partition))
+		last, err := s.take(ctx, a, p, partition, a.mark.in(partition))
 		if last == deferred || last == different {
 			return last, err
 		}

@@ -79,29 +79,23 @@ func (r *region) claimAs13(marks ...mark) bool {
 	return true
 }
 
-func TestASettlementCountsOnceBesideThePreviousRelease(t *testing.T) {
-	id := ReservationID("7", false)
-	for _, newStore := range []func(uint64) *region{newRegion, newCluster} {
-		r := newStore(1)
-		r.claimAs13(r.agent().newAttempt(id, budgetRefund()).mark)
-		if _, err := r.agent().Settle(t.Context(), id, budgetRefund()); !errors.Is(err, ErrRepeated) {
-			t.Errorf("%d partitions: after 0.13.0 has settled it, have %v", r.partitions, err)
-		}
-
-		r = newStore(1)
-		s := r.agent()
-		a := s.newAttempt(id, budgetRefund())
-		_, _ = s.apply(t.Context(), a, new(enforce.Decision))
-		if r.claimAs13(s.newAttempt(id, budgetRefund()).mark) {
-			t.Errorf("%d partitions: 0.13.0 would apply a repeat", r.partitions)
-		}
-		if r.claimAs13(newHanded(a, &a.req).Marks...) {
-			t.Errorf("%d partitions: 0.13.0 would apply the copy", r.partitions)
-		}
+func TestTheMarkOfThePreviousReleaseEndsASettlement(t *testing.T) {
+	r := newRegion(1)
+	s := r.agent()
+	a := s.newAttempt("id", budgetRefund())
+	r.write(enforce.Mark{Name: a.mark.Name, Value: a.mark.Value + "+", Partition: enforce.SharedMark})
+	if outcome, err := s.apply(t.Context(), a, new(enforce.Decision)); outcome != own {
+		t.Errorf("the same attempt is %s: %v", outcome, err)
+	}
+	if _, err := s.Settle(t.Context(), "id", budgetRefund()); !errors.Is(err, ErrRepeated) {
+		t.Errorf("a repeat gets %v", err)
+	}
+	if len(r.applied) > 0 {
+		t.Errorf("it was applied %d times more", len(r.applied))
 	}
 }
 
-func TestAHandoverOfThePreviousReleaseCountsOnce(t *testing.T) {
+func TestAStoredHandoverOfAnOldReleaseCountsOnce(t *testing.T) {
 	for _, newStore := range []func(uint64) *region{newRegion, newCluster} {
 		for _, isAdoptedBy13 := range []bool{false, true} {
 			r := newStore(1)

@@ -27,13 +27,13 @@ type mark struct {
 // The lengths of the parts of a mark, in characters.
 const nameLength, contentsLength, randomLength = 16, 6, 8
 
-// applied returns the mark that is written with the amounts of a partition. Its value has a suffix, because 0.13.0
-// writes a mark before the amounts: an agent of that release would take its own plain value for work that is left.
-func (m mark) applied(partition int) enforce.Mark {
-	return enforce.Mark{Name: m.Name, Value: m.Value + "+", Partition: partition}
+// in returns the mark as it is written to a partition.
+func (m mark) in(partition int) enforce.Mark {
+	return enforce.Mark{Name: m.Name, Value: m.Value, Partition: partition}
 }
 
-// outcomeOf says what it means to an attempt with this mark that the store has another value.
+// outcomeOf says what it means to an attempt with this mark that the store has another value. A stored value
+// can be longer than that of its attempt, because agents of 0.14.0 append a "+".
 func (m mark) outcomeOf(found string) string {
 	switch {
 	case strings.HasPrefix(found, m.Value):
@@ -44,8 +44,8 @@ func (m mark) outcomeOf(found string) string {
 	return different
 }
 
-// ReservationID returns the id under which a reservation is settled. isAnchored says that no agent of 0.13.0 can get
-// it. If it names its accounts, a Redis Cluster then needs no shared mark for it.
+// ReservationID returns the id under which a reservation is settled. An anchored one names its accounts, so a Redis
+// Cluster needs no shared mark for it.
 func ReservationID(nonce string, isAnchored bool) string {
 	if isAnchored {
 		return anchoredPrefix + nonce
@@ -62,8 +62,8 @@ func MarkName(id string) string { return digest(id)[:nameLength] }
 // applied.
 type attempt struct {
 	mark mark
-	// earlier are the marks under which an agent of 0.13.0 has handed it over. The store may have them without the
-	// amounts, so they are claimed first.
+	// earlier are the marks of a settlement that the coordinators have stored for an agent of 0.13.0 or older. The
+	// store may have them without the amounts, so they are claimed first.
 	earlier []mark
 	req     enforce.Request
 	// isAnchored is as in ReservationID.

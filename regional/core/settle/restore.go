@@ -31,7 +31,7 @@ type keptMark struct {
 }
 
 func (k *keptMark) mark() enforce.Mark {
-	return mark{Name: string(k.name[:]), Value: string(k.value[:])}.applied(int(k.partition))
+	return mark{Name: string(k.name[:]), Value: string(k.value[:])}.in(int(k.partition))
 }
 
 // keptMarks is an agent's memory of its marks. The settler's lock guards it.
@@ -64,13 +64,6 @@ func (s *Settler) keep(m enforce.Mark, incarnation string) {
 	if incarnation != k.incarnation { // the answer has come after the change
 		k.missing = append(k.missing, kept)
 		s.cfg.Wake()
-	}
-}
-
-// keepEarlier remembers the mark by which a client's repeat finds an attempt from 0.13.0.
-func (s *Settler) keepEarlier(a *attempt, incarnation string) {
-	if len(a.earlier) > 0 {
-		s.keep(a.earlier[0].applied(enforce.SharedMark), incarnation)
 	}
 }
 

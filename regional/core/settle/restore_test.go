@@ -67,7 +67,7 @@ func TestAnAgentRestoresItsNewestMarks(t *testing.T) {
 	s := r.agent()
 	s.NoteIncarnation()
 	named := func(i, partition int) enforce.Mark {
-		return mark{Name: MarkName(strconv.Itoa(i)), Value: "contents_nonce"}.applied(partition)
+		return mark{Name: MarkName(strconv.Itoa(i)), Value: "contents_nonce"}.in(partition)
 	}
 	for i := range enforce.MarksPerRegion {
 		s.keep(named(i, enforce.SharedMark), r.incarnation())

@@ -11,7 +11,8 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// reservation is a reservedCall as JSON, the payload of an id that is not packed.
+// reservation is a reservedCall as JSON, the payload of an id that names no accounts. Agents of 0.14.0 issue such ids,
+// and refuse a packed one without accounts.
 type reservation struct {
 	Nonce    string `json:"n"`
 	Region   string `json:"r"`
@@ -157,9 +158,6 @@ func (r *reservation) reservedCall() (*reservedCall, error) {
 	a.estimates = oneCost(r.Estimate)
 	if len(r.Estimates) > 0 {
 		a.estimates = costs{values: r.Estimates, isList: true}
-	}
-	for i, hits := range a.estimates.values { // 0.12.0 took larger estimates, and charged this much
-		a.estimates.values[i] = min(hits, enforce.MaxCost)
 	}
 	return a, r.restoreDigests(a.check.Descriptors)
 }

@@ -20,8 +20,7 @@ import (
 // it is anchored, and otherwise as JSON. So a check stores nothing, a reservation that is never settled costs nothing,
 // and any agent can read one.
 //
-// The id is not signed: only clients that may give any tokens back can settle. Ids that a release has issued stay
-// readable in all later ones.
+// The id is not signed: only clients that may give any tokens back can settle.
 type reservedCall struct {
 	nonce, region string
 	// check has the domain, and the entries, digests and override of each descriptor.

@@ -7,9 +7,9 @@
 --   at most CHUNK. budget_page.lua reads the rest.
 -- Reply: for each batch {the index of its line in this call, its id, the id that it follows (last), the id set by the
 --   last full resync (broke), 1 if the line was corrupt and reset, its number of entries, the line's sync marker, the
---   schema version, the charge log, the number of last, the keys of the first entries, these entries}.
+--   charge log, the number of last, the keys of the first entries, these entries}.
 --
--- Names from prepended files: prelude.lua (call, clock, int, LAYOUT), layout.lua (layout), budget_line.lua (readLine,
+-- Names from prepended files: prelude.lua (call, clock, int), budget_line.lua (readLine,
 -- entryHashes, hasLostAllowances, serverLife, id, amount, delete) and budget_list.lua (list).
 -- The script is prelude, layout, budget_line, budget_list and this file.
 local new, forced, left = ARGV[1], ARGV[2], ARGV[3] + 0
@@ -69,8 +69,8 @@ for i = 1, #forced do
     local listed = min(line.count, left)
     left = left - listed
     reply[#reply + 1] = {
-      i, line.batch, line.last, line.broke, line.lost and 1 or 0, line.count, line.mark, layout or LAYOUT,
-      line.log or '', line.lastNumber, list(line.sealed, 1, listed),
+      i, line.batch, line.last, line.broke, line.lost and 1 or 0, line.count, line.mark, line.log or '',
+      line.lastNumber, list(line.sealed, 1, listed),
     }
   end
 end

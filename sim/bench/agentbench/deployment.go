@@ -76,7 +76,7 @@ func (d *deployment) startFleet(ctx context.Context, p programs) (err error) {
 	if d.redis.nodes, d.redis.url, err = startRedis(d.layout); err != nil {
 		return err
 	}
-	if d.layout != oneRedis && !d.baseline { // release 0.6.0 lacks the option
+	if d.layout != oneRedis {
 		d.redis.url += "?partitions=12"
 	}
 	server := system{name: d.system, layout: d.layout, region: centre, shared: &d.redis, api: d.api}

@@ -18,7 +18,7 @@ coordinators yield the cores to all other processes (SCHED_IDLE), because no dep
 A plan is the real job with local_first. Skewed customers follow Zipf's law with exponent 1.1. Their plans are so large
 that nobody is denied, while their rate is a strict 6000 a minute, which the busiest exceed.
 Jobs that name agents or primaries load one region with one coordinator; a rate has two agents. Their clusters have
-12 partitions, and the baseline's has 64. The peer has as many servers and primaries.
+12 partitions. The peer has as many servers and primaries.
 `
 
 const jobColumns = "\trequests/s\tall us\tservers us\tredis us\tcoordinators us\tRaft entries/s" +

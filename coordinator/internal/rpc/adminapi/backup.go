@@ -175,9 +175,7 @@ func (s *Service) tryBackup(ctx context.Context) (b *backup.Backup, whole bool, 
 		for _, p := range books.Positions() {
 			b.Lines = append(b.Lines, backup.Line(p))
 		}
-		if backup.HasEvents(b.Version) {
-			events = books.Events()
-		}
+		events = books.Events()
 	})
 	for _, e := range events.Undelivered() {
 		b.Events = append(b.Events, backup.Event(e))
