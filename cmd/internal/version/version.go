@@ -14,7 +14,7 @@ import (
 )
 
 // release is the number of the newest section of the changelog. It is in the source because a clone may have no tags.
-const release = "0.14.0"
+const release = "0.15.0"
 
 // The linker sets these: -ldflags "-X …/version.stamp=v1.2.3". The Makefile does it.
 var (

@@ -25,10 +25,12 @@ var generators = map[string]func(t *testing.T, argument string) string{
 	"api":        coordinatorAPISections,
 }
 
+var generatedPages = []string{"settings.md", "commands.md", "metrics.md", "http-api.md"}
+
 // The reference says what the help texts, the metrics and the OpenAPI documents say. To change a generated part, edit
 // its source, and run this test with -update.
 func TestGeneratedPages(t *testing.T) {
-	for _, name := range []string{"settings.md", "commands.md", "metrics.md", "http-api.md"} {
+	for _, name := range generatedPages {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := readPage(t, referenceDir+name)

@@ -229,15 +229,17 @@ func TestTheIndexHasEveryPage(t *testing.T) {
 	}
 }
 
-// Words are counted as by `wc -w`, so examples, generated parts and the bars of tables count too.
+// Words are counted as by `wc -w`, so examples and the bars of tables count too. Generated pages do not count.
 func TestThePagesStayShort(t *testing.T) {
-	const maxInManual, maxElsewhere = 60_000, 22_000
+	const maxInManual, maxElsewhere = 47_000, 22_000
 	var inManual, elsewhere int
 	for _, p := range pages(t) {
 		words := len(strings.Fields(p.text))
-		if strings.HasPrefix(p.path, "../docs/") {
+		switch {
+		case slices.Contains(generatedPages, strings.TrimPrefix(p.path, referenceDir)):
+		case strings.HasPrefix(p.path, "../docs/"):
 			inManual += words
-		} else {
+		default:
 			elsewhere += words
 		}
 	}
