@@ -170,7 +170,7 @@ func (a *account) isSpare(t *accountContext) bool {
 	c := a.customerOrZero()
 	age := t.now - a.at
 	switch {
-	case len(c.Former) > 0 && age < keepIDs, len(c.Waiting) > 0 && age < RefundWait:
+	case len(c.Former) > 0 && age < keepIDs, len(c.Waiting) > 0 && age < t.version.refundWait():
 		return false
 	case a.limit != nil:
 		return a.usedAt(t) == 0 && !a.matters()
@@ -257,7 +257,8 @@ type relatives interface {
 	finalMeterOf(a *account) *account
 	// hasBilledBudget reports whether the account's budget is one that somebody invoices: see rules.Budget.IsBilled.
 	hasBilledBudget(a *account) bool
-	// reportedUntil returns the start of the oldest absence whose usage may be unreported at some time, or else that time.
+	// reportedUntil is for version16.refundCutoff. It returns the start of the oldest absence whose usage may be
+	// unreported at some time, or else that time.
 	reportedUntil(at quota.Micros) quota.Micros
 }
 
@@ -293,6 +294,7 @@ type accountBehaviour interface {
 	coversLateUsage(a *account) bool
 	reachesRunningPeriod(t *accountContext, a *account, e usage.Entry) bool
 	placeOrAwait(t *accountContext, a *account, refund Pending)
+	refundWait() quota.Micros
 	refundCutoff(t *accountContext, a *account, at quota.Micros) quota.Micros
 	protectIncluded(t *accountContext, a *account, merged quota.Tokens)
 	placeMergedRefunds(t *accountContext, a *account)

@@ -67,11 +67,11 @@ func (a *account) coverLate(t *accountContext, e usage.Entry, began quota.Micros
 	return covered
 }
 
-// reachesRunningPeriod reports whether a late entry may have a request from after the books began the running period.
-// If they are a minute ahead of the agents, the requests of its first minute are dated before its start. An entry with
-// only settlements has just the time of its oldest reservation, so the others may be from any later time.
+// reachesRunningPeriod reports whether a late entry may have a request or a reservation from after the books began the
+// running period. If the books are a minute ahead of the agents, the requests of its first minute are dated before its
+// start. An entry with only settlements always counts, because its sender may have dated only the oldest of them.
 func (newestVersion) reachesRunningPeriod(t *accountContext, a *account, e usage.Entry) bool {
-	return e.Latest == 0 || e.Latest+t.ahead >= a.period.Start
+	return e.Latest == 0 || max(e.Latest, e.Netted)+t.ahead >= a.period.Start
 }
 
 func (newestVersion) coversLateUsage(a *account) bool {

@@ -185,7 +185,6 @@ func TestAStrictBudgetHoldsWhatOnlySeemsLateToALeaderThatIsAhead(t *testing.T) {
 		"a request before the renewal":     {newest, 50 * quota.Second, 51 * quota.Second, false, 0},
 		"the oldest reservation before it": {newest, 50 * quota.Second, 51 * quota.Second, true, 400},
 		"the clocks agree":                 {newest, 0, quota.Second, false, 0},
-		"version 15":                       {quota.DefaultsVersion, 50 * quota.Second, 49 * quota.Second, false, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newLateWorld(t, tc.version, "strict")
@@ -208,6 +207,47 @@ func TestAStrictBudgetHoldsWhatOnlySeemsLateToALeaderThatIsAhead(t *testing.T) {
 			w.post(post)
 
 			w.want(400, 0, 5000)
+			if have := w.books.Usage(lateKey).Held; have != tokens(tc.held) {
+				t.Errorf("have %v held, want %d", have, tc.held)
+			}
+		})
+	}
+}
+
+// A store has an agent's requests from before a renewal, and a settlement, in one entry.
+func TestAStrictBudgetHoldsALateEntryWithANewerSettlement(t *testing.T) {
+	for name, tc := range map[string]struct {
+		version quota.ClusterVersion
+		// reserved is the time of the reservation, counted from the renewal.
+		reserved          quota.Micros
+		isSettlementFirst bool
+		held              int
+	}{
+		"the requests come first":    {quota.NewestVersion, quota.Second, false, 430},
+		"the settlement comes first": {quota.NewestVersion, quota.Second, true, 430},
+		"the reservation is old too": {quota.NewestVersion, -10 * quota.Second, false, 0},
+		"version 16":                 {quota.SettlementVersion, quota.Second, false, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newLateWorld(t, tc.version, "strict")
+			w.pass(60 * quota.Second)
+			w.mustAmend(Change{Key: lateKey, Renewal: "invoice"})
+			renewed := w.books.Usage(lateKey).Period().Start
+			w.pass(2 * quota.Second)
+
+			request := usage.Check{Key: lateKey, Made: renewed - 20*quota.Second}
+			settlement := usage.Check{Key: lateKey, Made: renewed + tc.reserved, Settles: true}
+			added := []usage.Entry{request.Entry(tokens(30)), settlement.Entry(tokens(400))}
+			if tc.isSettlementFirst {
+				slices.Reverse(added)
+			}
+			var open allowance.Entries
+			for _, e := range added {
+				open.Add(w.now, e, 0)
+			}
+			w.hand(open.List()[0])
+
+			w.want(430, 0, 5000)
 			if have := w.books.Usage(lateKey).Held; have != tokens(tc.held) {
 				t.Errorf("have %v held, want %d", have, tc.held)
 			}

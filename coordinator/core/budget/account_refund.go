@@ -52,7 +52,7 @@ func (a *account) refund(t *accountContext, e usage.Entry) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
 	a.expireRefunds(t, t.now)
 
-	t.version.placeOrAwait(t, a, Pending{Made: e.Made, Tokens: -e.Net, Until: t.now + RefundWait})
+	t.version.placeOrAwait(t, a, Pending{Made: e.Made, Tokens: -e.Net, Until: t.now + shortestRefundWait})
 	return append(events, a.checkThresholds(t)...)
 }
 
@@ -204,14 +204,15 @@ func (c *Customer) addCorrection(x Correction) {
 //
 // A refund can arrive before its charge, which may still be in another agent's memory. It then waits in
 // Customer.Waiting, and is retried after each charge. Meanwhile, and for good once it has expired, exports report it as
-// unplaced. It expires after RefundWait, unless a region that may have its charge is still unable to report.
+// unplaced. The leader cannot know whether an isolated agent still has the charge, so a refund expires only after
+// KeepUninvoiced, like a closed period.
 //
 // A negative top-up, such as a chargeback, can find the credit tied up in reservations. Say a customer buys 500,
 // reserves 300, and the 500 are reversed. The balance has only 200, so 300 wait in Customer.Missing. If 250 of the
 // reservation are refunded, they repay that, and the balance stays 0.
 
-// RefundWait is how long a refund waits for its charge if all regions report.
-const RefundWait = 24 * 3600 * quota.Second
+// shortestRefundWait is how long a refund waits for its charge at any cluster version. Pending.Until is its end.
+const shortestRefundWait = 24 * 3600 * quota.Second
 
 // keptPending bounds a list of Pending. Beyond it, the two closest in time are merged, and keep the later times.
 const keptPending = 16
@@ -279,15 +280,12 @@ func (a *account) hasRefundsDueBy(at quota.Micros) bool {
 	return slices.ContainsFunc(a.customerOrZero().Waiting, func(p Pending) bool { return p.Until <= at })
 }
 
-// refundCutoff returns the latest Pending.Until that has expired at some time. A refund outlasts an absence that began
-// before its charge had time to be reported, because otherwise that charge would be billed in full. A later absence
-// does not count, so one that is noticed only after the end of a period cannot change that period.
-func (newestVersion) refundCutoff(t *accountContext, a *account, at quota.Micros) quota.Micros {
-	if !a.hasRefundsDueBy(at) { // the usual case needs no search of the absences
-		return at
-	}
-	arrivedBy := t.relatives.reportedUntil(at) - backlogDelay
-	return min(at, arrivedBy+RefundWait)
+// refundWait returns how long a refund waits for its charge.
+func (newestVersion) refundWait() quota.Micros { return KeepUninvoiced }
+
+// refundCutoff returns the latest Pending.Until that has expired at some time.
+func (v newestVersion) refundCutoff(_ *accountContext, _ *account, at quota.Micros) quota.Micros {
+	return at - v.refundWait() + shortestRefundWait
 }
 
 // unplacedAt returns the refunds that have expired since the running period began, and those that are due by some time.

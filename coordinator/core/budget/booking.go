@@ -351,9 +351,7 @@ func (b *Books) book(r *region, bk *Booking) {
 	b.erasures.confirm(booked, first, b.IsErased)
 	b.retired[bk.Shard].confirm(booked, first || booked.owes > 0, b.needsOldHints(r))
 	grows := b.setDefaults(r, bk)
-	if grows {
-		b.behaviour.openLoneKeys(b, bk.Shard)
-	}
+	b.behaviour.capLoneKeys(b, r, bk, grows)
 	for _, w := range bk.Wishes.Exceptions {
 		k := quota.Key(w.Name)
 		a := b.open(k)
@@ -449,27 +447,16 @@ func (b *Books) grantBeside(
 	}
 	classes := b.classesOf(make([]string, 0, 4), k, a)
 	usual := max(0, booked.defaults.get(classes[0], present))
-	largest := b.behaviour.largestDefault(b, booked, a.limit.Class(), max(usual, booked.largestDefault(classes[1:])))
+	largest := max(usual, booked.largestDefault(classes[1:]))
 	if proposed == usage.None {
 		proposed = usual
 	}
 	headroom := max(0, b.headroomBeside(reserved, r, a, classes))
-	if n := min(proposed, headroom); n != usual || largest > headroom {
+	n := min(proposed, headroom)
+	if n != usual || b.behaviour.needsPerKey(b, booked, a.limit.Class(), largest, headroom) {
 		return n
 	}
 	return usage.None
-}
-
-// largestDefault returns the most that a line may admit of a key without a per-key allowance. For a key with a
-// dedicated rule, every default counts: it joins another class when that rule is removed, and a region can learn of
-// that before its next batch. largest is the largest default among the key's own classes.
-func (newestVersion) largestDefault(b *Books, booked *bookedLine, class string, largest quota.Tokens) quota.Tokens {
-	if b.classes[class].Only != "" {
-		for _, n := range booked.defaults.now {
-			largest = max(largest, n)
-		}
-	}
-	return largest
 }
 
 // largestDefault returns the line's largest default allowance among the given classes.

@@ -40,7 +40,7 @@
 //	           another name of the budget (rename_reserve.go).
 //	R8 Check   R7 for the keys of the batch, for those that the planner names, for those whose allowances exceed what is
 //	           left (overgranted.go), and for all accounts of the shard when a default grows. A key with too little
-//	           left for the default gets a per-key allowance.
+//	           left for the default gets a per-key allowance, and so does one with a rule of its own (lone_keys.go).
 //	R9 Begin   a line with an empty table and a last batch that no region has. Delete an account only if a new one
 //	           would be the same. A region that was removed by force goes on after its last batch (removed_region.go).
 //	           Every line deletes the hint of a key that has lost its account or its record (retired.go).

@@ -42,6 +42,7 @@ func (b *Books) Follow(cfg Config) {
 		b.followSinglePlans(single, plans)
 		b.recountSingles(single)
 	}
+	b.behaviour.requireLoneCaps(b)
 	b.noteFormerLimits(plans)
 	if edited || !slices.Equal(cfg.Shares, was.Shares) {
 		b.rescanAll()

@@ -9,8 +9,8 @@ import (
 
 // Frozen: logs of cluster version 15 and older must keep their meaning.
 
-// version15 is the behaviour of cluster version 15, as overrides of newestVersion (see version.go).
-type version15 struct{ newestVersion }
+// version15 is the behaviour of cluster version 15, as overrides of version16 (see version.go).
+type version15 struct{ version16 }
 
 // tellsHoldsApart is false, so no hold expires while any region is silent. Agents of 0.13.0 cannot read a hint with the
 // held amount.
@@ -38,7 +38,7 @@ func (version15) reachesRunningPeriod(_ *accountContext, a *account, e usage.Ent
 	return e.Latest >= a.period.Start
 }
 
-// refundCutoff lets a refund expire after RefundWait, even if an absent region has its charge.
+// refundCutoff lets a refund expire after a day, even if an absent region has its charge.
 func (version15) refundCutoff(_ *accountContext, _ *account, at quota.Micros) quota.Micros { return at }
 
 // protectIncluded makes all that is included final, so it no longer adds to a lower limit.

@@ -47,6 +47,6 @@ func (b *Books) moveAccounts() {
 
 func (version5) rechecks(*bookedLine, *account) bool { return true }
 
-func (version5) largestDefault(_ *Books, _ *bookedLine, _ string, largest quota.Tokens) quota.Tokens {
-	return largest
+func (version5) needsPerKey(_ *Books, _ *bookedLine, _ string, largest, headroom quota.Tokens) bool {
+	return largest > headroom
 }

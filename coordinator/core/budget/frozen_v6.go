@@ -156,7 +156,7 @@ func (version6) needsMonth(*account) bool { return false }
 
 func (version6) rememberTerms(*accountContext, *Change, *Customer) {}
 
-func (version6) openLoneKeys(*Books, int) {}
+func (version6) capLoneKeys(*Books, *region, *Booking, bool) {}
 
 // Before quota.InvoiceVersion, a command cannot say that it restores a backup. So the two times are stored as absences
 // of these pseudo-regions, which a later upgrade converts (recallRestore).

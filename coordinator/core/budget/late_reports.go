@@ -51,15 +51,6 @@ func (all Absences) since(region string, now quota.Micros) quota.Micros {
 	return since
 }
 
-// reportedUntil implements relatives.
-func (b *Books) reportedUntil(at quota.Micros) quota.Micros {
-	until := at
-	for _, r := range slices.Concat(b.regions, b.removed) {
-		until = min(until, b.absences.since(r.name, at))
-	}
-	return until
-}
-
 // storeOutage is the time in which some agent of a region has kept asking for tables, because it counts in memory. The
 // region need not be silent then: other agents, or other parts of a Redis Cluster, can go on reporting.
 type storeOutage struct{ first, last quota.Micros }

@@ -72,7 +72,6 @@ func (p *Planner) plan(now quota.Micros, b *Books, r *region, bk *Booking, entri
 	sortByName(bk.Wishes.Exceptions)
 	if planned.defaultsVersion != b.cfg.Version {
 		bk.Wishes.Defaults = slices.Clone(p.peer(r).proposeDefaults(b, r, bk.Shard))
-		proposeLoneKeys(b, bk)
 	}
 }
 

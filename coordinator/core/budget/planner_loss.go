@@ -102,8 +102,8 @@ type journal struct {
 type reported struct {
 	key          uint64 // its hash
 	made, latest quota.Micros
-	// maxCost is the largest single charge that the entry can include. It is unbounded if refunds were netted into the
-	// entry.
+	// maxCost is the largest single charge that the entry can include. It is unbounded if refunds may have been netted
+	// into the entry.
 	maxCost quota.Tokens
 }
 

@@ -200,7 +200,39 @@ func TestARefundWaitsForTheChargeOfAnAbsentRegion(t *testing.T) {
 	}
 }
 
-func TestWhenARefundExpires(t *testing.T) {
+// One agent has a charge of 400 in memory, and reaches nobody. Its region reports as usual, also a refund of 370 of it.
+func TestARefundWaitsForTheChargeOfAnIsolatedAgent(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	for name, tc := range map[string]struct {
+		// version is the cluster's when the refund arrives. It is upgraded an hour later.
+		version            quota.ClusterVersion
+		days               int
+		invoiced, unplaced int
+	}{
+		"for two days":                {quota.NewestVersion, 2, 80, 0},
+		"across periods":              {quota.NewestVersion, 70, 80, 0},
+		"from before the upgrade":     {quota.SettlementVersion, 2, 80, 0},
+		"no longer than periods stay": {quota.NewestVersion, 101, 450, 370},
+	} {
+		document := limit(1000, "month", "algorithm: fixed_window, enforcement: local_first")
+		w := lateWorld{newWorldAt(t, tc.version, 1, document, "eu", "us")}
+		w.pass(2 * quota.Second)
+		call := usage.Check{Key: ann, Made: began + w.now}
+		w.hand(call.Entry(tokens(-370)))
+		w.skip(hour)
+		w.upgradeTo(quota.NewestVersion)
+		w.live(tc.days)
+		w.pass(10 * quota.Second)
+		w.chargeNow(ann, tokens(50))
+		w.pass(2 * quota.Second)
+		w.hand(call.Entry(tokens(400)))
+		if net, unplaced := w.invoiced(ann); net != tokens(tc.invoiced) || unplaced != tokens(tc.unplaced) {
+			t.Errorf("%s: %v are invoiced and %v unplaced, want %d and %d", name, net, unplaced, tc.invoiced, tc.unplaced)
+		}
+	}
+}
+
+func TestWhenARefundExpiresInOlderLogs(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	for name, tc := range map[string]struct {
 		version quota.ClusterVersion
@@ -208,9 +240,9 @@ func TestWhenARefundExpires(t *testing.T) {
 		from, until quota.Micros
 		unplaced    int
 	}{
-		"the absence lasts":           {quota.NewestVersion, 0, 2 * day, 0},
-		"it has ended long ago":       {quota.NewestVersion, 0, day, 370},
-		"it began after all reported": {quota.NewestVersion, day / 2, 2 * day, 370},
+		"the absence lasts":           {quota.SettlementVersion, 0, 2 * day, 0},
+		"it has ended long ago":       {quota.SettlementVersion, 0, day, 370},
+		"it began after all reported": {quota.SettlementVersion, day / 2, 2 * day, 370},
 		"version 15 ignores it":       {quota.DefaultsVersion, 0, 2 * day, 370},
 	} {
 		w := lateWorld{newWorldAt(t, tc.version, 1, limit(1000, "month", "algorithm: fixed_window"), "eu", "us")}

@@ -12,7 +12,7 @@ import (
 // the books change their behaviour only when the replicated cluster version does. This file selects one implementation
 // of behaviour for each version, which keeps version checks out of the other files:
 //
-//	newestVersion ◄── version15 ◄── version14 ◄── version12 ◄── … ◄── version4 ◄── version3
+//	newestVersion ◄── version16 ◄── version15 ◄── version14 ◄── … ◄── version4 ◄── version3
 //
 // The methods of newestVersion are declared next to their callers. Each older version embeds the next newer one, and
 // overrides what differs in its frozen_*.go. Those files serve only old logs, snapshots and backups.
@@ -32,6 +32,9 @@ type capBehaviour interface {
 	requireFitAfterEdit(b *Books, a *account)
 	requireFitAfterHandover(b *Books, shard int, a *account)
 	limitPostponing(b *Books, r *region, all []Booking) []Booking
+	needsPerKey(b *Books, booked *bookedLine, class string, largest, headroom quota.Tokens) bool
+	capLoneKeys(b *Books, r *region, bk *Booking, hasGrownDefault bool)
+	requireLoneCaps(b *Books)
 }
 
 type commandBehaviour interface {
@@ -46,8 +49,6 @@ type commandBehaviour interface {
 	earlyRefunds(entries []usage.Entry) (early, rest []usage.Entry)
 	amend(b *Books, m *Amendment)
 	sharesPeriods() bool
-	openLoneKeys(b *Books, shard int)
-	largestDefault(b *Books, booked *bookedLine, class string, largest quota.Tokens) quota.Tokens
 	rechecks(booked *bookedLine, a *account) bool
 	grantUncounted(b *Books, r *region, k quota.Key, a *account, proposed quota.Tokens) quota.Tokens
 	chargedSuccessor(b *Books, successor quota.Key, a *account)
@@ -69,8 +70,10 @@ type editBehaviour interface {
 
 func (c Config) behaviour() behaviour {
 	switch v := c.Cluster; {
-	case v >= quota.SettlementVersion:
+	case v >= quota.CommandsVersion:
 		return newestVersion{}
+	case v == quota.SettlementVersion:
+		return version16{}
 	case v == quota.DefaultsVersion:
 		return version15{}
 	case v >= quota.OutageVersion:

@@ -35,8 +35,8 @@ type Entry struct {
 	Made quota.Micros
 	// Latest is the time of its newest request, whose plan is Chosen. It is 0 if it has only settlements and refunds.
 	Latest quota.Micros
-	// Netted is the latest request time among the refunds included in Net, or 0 without any. Their charges can be in other
-	// entries.
+	// Netted is the latest request time among the refunds and the settlements included in Net, or 0 without any. The
+	// requests that they correct can be in other entries.
 	Netted quota.Micros
 	// Until is 0 if Net is final costs. Otherwise Net is holds less their releases, and Until is the Unix time at which
 	// they expire, or OldestHolds or Forfeit.

@@ -238,6 +238,9 @@ func (es *Entries) Add(now quota.Micros, e usage.Entry, expires quota.Micros) qu
 	if e.IsHold() {
 		return es.hold(now, e, expires)
 	}
+	if isSettlement := e.Net > 0 && e.Latest == 0; isSettlement {
+		e.Netted = max(e.Netted, e.Made)
+	}
 	if !e.Form().NamesCharge(e.Net) {
 		return es.put(now, e, expires)
 	}

@@ -102,7 +102,7 @@ func (s Statement) String() string {
 	f.amount("missing", s.Missing)
 	f.add(len(s.Corrections) > 0, "corrections %v", corrections(s.Corrections))
 	for _, refund := range s.Waiting {
-		f.add(true, "a refund of %v waits until %v", tokens(refund.Tokens), Date(refund.Until))
+		f.add(true, "a refund of %v waits at least until %v", tokens(refund.Tokens), Date(refund.Until))
 	}
 	for _, start := range slices.Sorted(maps.Keys(s.Latest)) {
 		f.add(s.Latest[start] != 0, "the period from %v has a request of %v", Date(start), Date(s.Latest[start]))
@@ -119,6 +119,7 @@ func (c Charge) String() string {
 	f.amount("plan", c.Plan)
 	f.date("made", c.Made)
 	f.date("latest", c.Latest)
+	f.date("corrects", c.Corrects)
 	return f.text()
 }
 

@@ -23,6 +23,8 @@ type cover struct {
 	least, most  int64
 	// ahead is Step.Ahead when it was charged.
 	ahead int64
+	// corrects is Charge.Corrects.
+	corrects int64
 }
 
 func (v cover) touches(p Period) bool { return v.from < p.End && p.Start <= v.to }
@@ -127,6 +129,7 @@ func (c *customerState) uncover(refund int64) {
 // coverOf returns the cover of a charge that began before the running period.
 func (c *customerState) coverOf(s *Step, charge Charge) cover {
 	v := cover{in: s.After.Running.Start, from: charge.Made, to: cmp.Or(charge.Latest, s.Now), ahead: s.Ahead}
+	v.corrects = charge.Corrects
 	for _, p := range s.After.earlierPeriods() {
 		if !v.touches(p) {
 			continue
@@ -159,7 +162,7 @@ func (s *Statement) earlierPeriods() (all []Period) {
 // mostInDoubt returns how much earlier periods can have covered of the entries that reach into the running one.
 func (c *customerState) mostInDoubt(s *Step) (most int64) {
 	for _, v := range c.covers {
-		if v.in == s.After.Running.Start && v.to+v.ahead >= v.in {
+		if v.in == s.After.Running.Start && max(v.to, v.corrects)+v.ahead >= v.in {
 			most += v.most
 		}
 	}

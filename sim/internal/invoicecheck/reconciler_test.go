@@ -43,27 +43,18 @@ func TestARefundOfAPlainCheckMayBeUnplacedOnceItsPeriodHasLeftTheExport(t *testi
 	reconciler.Finish()
 }
 
-func TestARefundCanExpireInTheStepOfItsCharge(t *testing.T) {
-	for name, tc := range map[string]struct {
-		made, booked int64
-		broken       bool
-	}{
-		"the charge comes too late": {10, 200, false},
-		"the charge comes in time":  {10, 50, true},
-		"it is another charge":      {150, 200, true},
-	} {
-		broken := false
-		reconciler := NewReconciler(func(string, string, ...any) { broken = true })
-		cust := reconciler.Customer("ann")
-		cust.Owe(3)
-		cust.Book(20, Charge{Net: -5, Made: 10})
-		cust.Export(20, "calls", Statement{Running: Period{Unplaced: 5}, Waiting: []Waiting{{Tokens: 5, Until: 100}}})
-		cust.Book(tc.booked, Charge{Net: 8, Made: tc.made})
-		cust.Export(tc.booked, "calls", Statement{Running: Period{Charged: 8, Unplaced: 5}})
-		reconciler.Finish()
-		if broken != tc.broken {
-			t.Errorf("%s: broken is %v", name, broken)
-		}
+func TestAnExpiredRefundExcusesNoInvoice(t *testing.T) {
+	var broken []string
+	reconciler := NewReconciler(func(promise, _ string, _ ...any) { broken = append(broken, promise) })
+	cust := reconciler.Customer("ann")
+	cust.Owe(3)
+	cust.Book(20, Charge{Net: -5, Made: 10})
+	cust.Export(20, "calls", Statement{Running: Period{Unplaced: 5}, Waiting: []Waiting{{Tokens: 5, Until: 100}}})
+	cust.Book(200, Charge{Net: 8, Made: 10})
+	cust.Export(200, "calls", Statement{Running: Period{Charged: 8, Unplaced: 5}})
+	reconciler.Finish()
+	if len(broken) != 1 || broken[0] != "Overbilled" {
+		t.Errorf("have the violations %q, want Overbilled", broken)
 	}
 }
 
