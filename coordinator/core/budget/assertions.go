@@ -9,9 +9,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// In tests and simulations, the books check their invariants after each command, so that a fault shows where it
-// happens, and not in an invoice a month later. A server never does: a panic there would stop all replicas at the same
-// log entry.
+// In quorate's own tests and simulations, the books check their invariants after each command, so that a fault shows
+// where it happens, and not in an invoice a month later. A server never does: a panic there would stop all replicas at
+// the same log entry. Nor do the tests of users who import quorate.
 
 const (
 	// assertedAccounts is how many accounts are checked after a command, besides those that it has touched. In larger
@@ -29,12 +29,22 @@ type assertions struct {
 }
 
 // Assert has the books pass each broken invariant to report, or check nothing if that is nil. It is for the simulator.
-// By default, they panic in tests, and check nothing in benchmarks and other programs.
+// By default, they check nothing, unless the program has called AssertInTests.
 func (b *Books) Assert(report func(error)) { b.assertions.report = report }
 
-// defaultAssertions recognizes a test by its flags, because a pure package may not import package testing.
+// isOwnTest is set by AssertInTests.
+var isOwnTest bool
+
+// AssertInTests has all books of this program panic on a broken invariant, except in benchmarks. quorate's own test
+// packages call it from an init function.
+func AssertInTests() { isOwnTest = true }
+
+// defaultAssertions recognizes a benchmark by its flag, because a pure package may not import package testing.
 func defaultAssertions() assertions {
-	if bench := flag.Lookup("test.bench"); bench == nil || bench.Value.String() != "" {
+	if !isOwnTest {
+		return assertions{}
+	}
+	if bench := flag.Lookup("test.bench"); bench != nil && bench.Value.String() != "" {
 		return assertions{}
 	}
 	return assertions{report: func(err error) { panic(err) }}
@@ -51,6 +61,9 @@ func (b *Books) endCommand(c cause) {
 func (b *Books) assertAll() {
 	b.assertions.commands++
 	b.assertSomeAccounts()
+	if len(b.classes) <= assertedAccounts {
+		b.assert(b.checkLoneCaps())
+	}
 	if b.Len() > assertedAccounts {
 		return
 	}
@@ -80,7 +93,8 @@ func (b *Books) assertSomeAccounts() {
 }
 
 func (b *Books) assertAccount(a *account) {
-	if err := errors.Join(b.checkDerived(a), a.checkStored(), a.checkPeriods(&b.accountContext)); err != nil {
+	err := errors.Join(b.checkDerived(a), a.checkStored(), a.checkPeriods(&b.accountContext), b.checkCaps(a))
+	if err != nil {
 		b.assert(fmt.Errorf("account %s: %w", a.key, err))
 	}
 }
@@ -99,6 +113,47 @@ func (b *Books) checkDerived(a *account) error {
 		return fmt.Errorf("it is due for a rollover at %d, and its shard only at %d", due, s.due)
 	case a.firstExpiry() < s.firstExpiry:
 		return fmt.Errorf("a hold expires at %d, and the first of its shard at %d", a.firstExpiry(), s.firstExpiry)
+	}
+	return nil
+}
+
+// checkCaps checks R7 and R8: the regions' allowances fit into what an account has left, or else each line that has one
+// will cut it with its next batch. Older cluster versions left some of that to the planner. The old names of a renamed
+// budget do not count, because regions hold allowances under them for a while after their last use.
+func (b *Books) checkCaps(a *account) error {
+	if b.cfg.Cluster < quota.OldestVersion || b.isBehind(a) || a.limit == nil {
+		return nil
+	}
+	classes := b.classesOf(nil, a.key, a)
+	left := max(0, a.grantableAt(&b.accountContext))
+	if b.granted(a.place, classes) <= left {
+		return nil
+	}
+	for _, r := range b.regions {
+		booked := &r.lines[a.shard]
+		_, isListed := booked.overgranted.keys[a.key]
+		if n := booked.allowance(a.place, classes, present); n > 0 && !isListed && !booked.stale {
+			return fmt.Errorf("its allowances exceed the %v that it has left, and %s keeps its %v", left, r.name, n)
+		}
+	}
+	return nil
+}
+
+// checkLoneCaps checks that no line can serve a lone key from a larger default (lone_keys.go), unless its next batch
+// will end that.
+func (b *Books) checkLoneCaps() error {
+	if b.cfg.Cluster < quota.CommandsVersion {
+		return nil
+	}
+	for _, c := range b.classes {
+		if c.Only == "" {
+			continue
+		}
+		for _, r := range b.regions {
+			if booked := &r.lines[usage.ShardOf(c.Only)]; !booked.stale && b.lacksLoneCap(booked, c.Only) {
+				return fmt.Errorf("%s lacks a per-key allowance for the lone key %s", r.name, c.Only)
+			}
+		}
 	}
 	return nil
 }

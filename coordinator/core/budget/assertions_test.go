@@ -11,6 +11,8 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
+func init() { AssertInTests() }
+
 // withBilledCustomer returns a world in which ann has a record, a balance, a hold, and usage in two periods.
 func withBilledCustomer(t *testing.T) (*world, *account) {
 	w := newWorld(t, 1, monthly(1000), "eu")
@@ -56,6 +58,7 @@ func TestEachAssertionCanFail(t *testing.T) {
 		{"has yet to pay 100", entered(func(a *account) { a.period.Charged += tokens(200) })},
 		{"overlaps", entered(func(a *account) { a.period.Start-- })},
 		{"included and paid more", entered(func(a *account) { a.customer.Closed[0].Included++ })},
+		{"and eu keeps its", func(b *Books, a *account) { b.regions[0].lines[a.shard].perKey.set(a.place, tokens(9000)) }},
 		{"their stored sum", func(b *Books, _ *account) { b.sum++ }},
 		{"the stored totals", func(b *Books, _ *account) { b.totals.records++ }},
 	} {
@@ -103,7 +106,15 @@ func TestLargeBooksCheckTouchedAccountsAtOnceAndOthersInTurn(t *testing.T) {
 	}
 }
 
-func TestABrokenInvariantPanicsInAnyTest(t *testing.T) {
+func TestAUsersTestsHaveNoAssertions(t *testing.T) {
+	isOwnTest = false
+	defer AssertInTests()
+	if NewBooks().assertions.report != nil {
+		t.Error("the books assert without AssertInTests")
+	}
+}
+
+func TestABrokenInvariantPanicsInOurOwnTests(t *testing.T) {
 	w, a := withBilledCustomer(t)
 	a.period.Window = rules.Window{}
 	defer func() {

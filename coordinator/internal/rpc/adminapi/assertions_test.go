@@ -1,0 +1,5 @@
+package adminapi
+
+import "github.com/quorate/quorate/coordinator/core/budget"
+
+func init() { budget.AssertInTests() }

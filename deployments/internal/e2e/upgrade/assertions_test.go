@@ -1,0 +1,5 @@
+package upgrade
+
+import "github.com/quorate/quorate/coordinator/core/budget"
+
+func init() { budget.AssertInTests() }
