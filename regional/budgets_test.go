@@ -147,17 +147,10 @@ func TestTwoRegionsSpendABudgetToTheLastToken(t *testing.T) {
 	l.exhausted(t, agents...)
 }
 
-func TestAnAgentIsReadyWithItsTablesAndBooksWhenItStops(t *testing.T) {
+func TestAnAgentBooksWhenItStops(t *testing.T) {
 	t.Parallel()
 	l := startLeader(t)
-	began := time.Now()
 	eu := l.agent(t, "eu", "", memory.New())
-	mayHaveGivenUp := time.Since(began) >= 600*time.Millisecond // an adoption waits no longer for its tables
-	l.books(t, func(b *budget.Books) {
-		if have, _ := b.Allowance("eu", ann); have != quota.Whole(15) && !mayHaveGivenUp {
-			t.Errorf("have an allowance of %v, want 15", have)
-		}
-	})
 	spend(t, 3, eu)
 	eu.stop(t)
 	if have := l.used(t); have != 3 {

@@ -3,7 +3,31 @@ package fasttime
 import (
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/coordinator/nodetest"
+	"github.com/quorate/quorate/coordinator/quota"
 )
+
+func TestAnAgentIsReadyOnlyWithItsAllowances(t *testing.T) {
+	t.Parallel()
+	const monthly = "{domain: api, descriptors: [{key: user, rate_limit: {unit: month, requests_per_unit: 300}}]}"
+	runPrepared(t, monthly, nil, func(*world) {}, func(w *world) {
+		leader := nodetest.Of(w.leader().node)
+		a := w.addAgent("eu")
+		for deadline := time.Now().Add(20 * time.Second); len(a.NotReady()) > 0; time.Sleep(time.Millisecond) {
+			if time.Now().After(deadline) {
+				w.t.Fatalf("the agent is not ready: %v", a.NotReady())
+			}
+		}
+		var have quota.Tokens
+		err := leader.Read(w.t.Context(), func(v nodetest.View) {
+			have, _ = v.Ledger.Books().Allowance("eu", "api|user=ann")
+		})
+		if err != nil || have != quota.Whole(10) {
+			w.t.Errorf("have an allowance of %v, want 10: %v", have, err)
+		}
+	})
+}
 
 func TestABudgetIsExactAfterALostLeaderACutAndAnEmptyStore(t *testing.T) {
 	t.Parallel()
