@@ -232,6 +232,24 @@ func TestARequestAwaitsOneLimitsLeaseBeforeAnotherOnesCharge(t *testing.T) {
 	w.want("a lease and a payment", false, r.finish())
 }
 
+// Most of the team's tokens are stranded in another region. Ann relies on the last one here while her charge is open.
+func TestAStrandedLimitIsChargedIfItsLastTokenIsPromised(t *testing.T) {
+	w := newRemoteWorld(t, "")
+	w.takeBeside("team=a", 11*quota.Token)
+	w.takeBeside("user=ann", 3*quota.Token)
+	w.takeBeside("user=bob", 3*quota.Token)
+	stranded := quota.Elsewhere{Key: key(w.world, d("team=a")), Advice: quota.AdviseTally, AdviceFor: time.Minute}
+	w.e.SetElsewhere(w.now, []quota.Elsewhere{stranded})
+
+	ann := w.wantCharges("ann", 1, w.begin(d("user=ann"), d("team=a")))
+	bob := w.wantCharges("bob and the team", 2, w.begin(d("user=bob"), d("team=a")))
+	bob.answerCharge(0, quota.ChargePaid)
+	bob.answerCharge(1, quota.ChargePaid)
+	w.want("bob is paid for", false, bob.finish())
+	ann.answer(quota.ChargePaid)
+	w.want("ann takes the last token", false, ann.finish())
+}
+
 // That happens to honest users while a store repays the last outage.
 func TestADenialByTheStoreMakesNoUserAThreatInTheNextOutage(t *testing.T) {
 	const users = 50 // the team's stakes would hold 10, and the refill of a round trip

@@ -73,11 +73,12 @@ func (s *remoteState) hasStrandedCharge() bool {
 // isStranded reports whether a tally may stand in for what the region holds.
 func (r route) isStranded() bool { return r == viaOwnTally || r == viaNewSession }
 
-// chargeWithoutSession makes a remote charge for each limit that denies a request, unless the session is the route of
-// all. ok is false if the denial stands for now.
+// chargeWithoutSession makes a remote charge for each limit that denies a request or is overpromised, unless the
+// session is the route of all. ok is false if the denial stands for now.
 func (t *task) chargeWithoutSession(ctx context.Context) (next stage, ok bool) {
 	needsNoSession := func(it *item) bool { return it.over() && t.routeOf(it) != viaSession }
-	if !slices.ContainsFunc(t.enforced.items, needsNoSession) {
+	overpromised := t.payableOverpromised()
+	if len(overpromised) == 0 && !slices.ContainsFunc(t.enforced.items, needsNoSession) {
 		return 0, false
 	}
 	denied := t.payableDenials(ctx)
@@ -91,13 +92,21 @@ func (t *task) chargeWithoutSession(ctx context.Context) (next stage, ok bool) {
 	case t.discardCached(denied):
 		return stageAsk, true
 	}
+	t.remote.withoutStore = t.degraded
+	return stageAwaitCharge, t.openCharges(append(denied, overpromised...), withoutSession) == byCharge
+}
+
+// payableOverpromised returns the overpromised limits of a request that charges without a session may pay for.
+func (t *task) payableOverpromised() (all []*item) {
+	if !t.mayChargeRemotely() {
+		return nil
+	}
 	for _, it := range t.reliedOn() {
 		if t.isOverpromised(it) && t.isPayable(it) {
-			denied = append(denied, it)
+			all = append(all, it)
 		}
 	}
-	t.remote.withoutStore = t.degraded
-	return stageAwaitCharge, t.openCharges(denied, withoutSession) == byCharge
+	return all
 }
 
 // isOverpromised reports whether a limit that admits a request now will deny it after its payments, because requests
