@@ -4,20 +4,19 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // This file checks the promise Serving: while a region's store is down or slow and a leader answers, a client who sends
 // single hits evenly, at half of a strict rate limit and with a timeout of a second, is not denied. Its customers are
-// active before the outage, so they hold leases. It knows only the rules and their answers, and one denial breaks it.
-// load_steady.go has these customers.
+// active before the outage, so they hold leases. It knows only the rules and their answers, and one denial without a
+// tolerance breaks it. load_steady.go has these customers.
 
 const (
 	servingTimeout = quota.Second
 	// shortestWait and longestWait bound how long such a request waits for a charge, and storeWait for its store first.
 	shortestWait, longestWait = 500 * millisecond, 900 * millisecond
 	storeWait                 = longStoreTimeout
-	// oneInOutlasted is how rare the charges must be that outlast this wait, as when the first payer's reply is lost.
-	oneInOutlasted = 100
 	// activeBefore is how long a customer must have been served before an outage that is judged.
 	activeBefore = 2 * quota.Second
 )
@@ -27,28 +26,40 @@ func (c *steadyCustomer) judge(a *agent, sentAt quota.Micros, isServed bool) {
 	w := c.region.w
 	w.count("requests that the promise Serving judges")
 	c.judged++
-	took := w.loop.Now() - sentAt
 	if isServed {
 		return
 	}
+	excuse := c.excuse(a, sentAt)
+	if excuse == nil {
+		w.violate("Serving", "%s denies the customer %q at half of their limit, %v into an outage, after %v",
+			a.name, c.name, (sentAt - c.region.downSince).Duration(), (w.loop.Now() - sentAt).Duration())
+		return
+	}
+	if excuse == tolerance.OutlastedWait {
+		c.outlasted++
+	}
+	w.tolerances.Apply(excuse, c.key)
+}
+
+// excuse returns the tolerance for a request that an agent denies now, or nil if there is none.
+func (c *steadyCustomer) excuse(a *agent, sentAt quota.Micros) *tolerance.Tolerance {
+	w := c.region.w
+	took := w.loop.Now() - sentAt
 	switch {
 	case took == 0 && c.deniedAt > 0 && sentAt-c.deniedAt < min(c.interval, quota.Second):
-		w.count("denials of steady customers that repeat another")
+		return tolerance.RepeatedDenial
 	case c.region.hasUnsettledNeighbour(sentAt):
-		w.count("denials of steady customers while a second store has just failed or recovered")
-	case c.hasNoSpare && took > 0 && w.plan.Faults.Network.Duplicate > 0: // no real stream repeats a charge or a report
-		w.count("denials of steady customers whose limit is charged for repeated messages")
+		return tolerance.SecondStore
+	case c.hasNoSpare && took > 0 && w.plan.Faults.Network.Duplicate > 0:
+		return tolerance.RepeatedCharge
 	case w.endsShortenedSleep():
-		w.count("denials of steady customers at the end of a shortened sleep of shares")
+		return tolerance.ShortenedSleep
 	case c.mayLackAdvice(a, sentAt):
-		w.count("denials of steady customers who have just moved far from the leader")
-	case took >= shortestWait && c.outlasted <= c.judged/oneInOutlasted:
-		c.outlasted++
-		w.count("charges of steady customers that outlast their wait")
-	default:
-		w.violate("Serving", "%s denies the customer %q at half of their limit, %v into an outage, after %v",
-			a.name, c.name, (sentAt - c.region.downSince).Duration(), took.Duration())
+		return tolerance.DistantMove
+	case took >= shortestWait && c.outlasted <= c.judged/tolerance.OneInOutlasted:
+		return tolerance.OutlastedWait
 	}
+	return nil
 }
 
 // noteDenial takes any denial, because the agent also repeats one that the promise has not covered.
@@ -74,17 +85,15 @@ func (c *steadyCustomer) mayLackAdvice(a *agent, sentAt quota.Micros) bool {
 }
 
 // hasUnsettledNeighbour reports whether another region has had a failure of its store shortly before some time or
-// since, and the leader did not know it to be down. That region may hold the customer's tokens, and pays for nobody
-// until it has a session, and has caught up.
+// since, and the leader did not know it to be down.
 func (r *region) hasUnsettledNeighbour(at quota.Micros) bool {
-	const catchUp = 3 * quota.Second
 	return slices.ContainsFunc(r.w.regions, func(other *region) bool {
 		if other == r || other.failedAt == 0 || other.isKnownDownSince(at) {
 			return false
 		}
 		session := r.w.session(other)
 		hasSession := session != nil && session.Incarnation == other.store.State(other.time()).Incarnation
-		return !hasSession || other.failedAt+catchUp > at
+		return !hasSession || other.failedAt+tolerance.CatchUpTakes > at
 	})
 }
 
@@ -94,9 +103,9 @@ func (r *region) isKnownDownSince(at quota.Micros) bool {
 }
 
 // endsShortenedSleep reports whether the shares of a region with a session are about to wake, in a world that wakes
-// them sooner than the product does. No pool pays then. With the product's timing, that session has ended before.
+// them sooner than the product does.
 func (w *World) endsShortenedSleep() bool {
-	const soon = 5 * quota.Second
+	const soon = tolerance.WakesSoon
 	if w.plan.Timing.WakeAfter >= quota.DefaultTiming().WakeAfter {
 		return false
 	}

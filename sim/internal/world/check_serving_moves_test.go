@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/plan"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 	"github.com/quorate/quorate/sim/workload"
 )
 
@@ -163,6 +164,7 @@ func TestServingExcusesOnlyTheImmediateRepeatOfADenial(t *testing.T) {
 		{"the repeat of a repeat", 0, 50 * millisecond, "Serving"},
 	} {
 		w := begun(t, servingPlan(smallLimits["2 a second"], 2, 1, quota.Second))
+		w.tolerances.Happen(tolerance.StoreOutage)
 		c := &steadyCustomer{region: w.region("us"), interval: interval}
 		c.noteDenial(w.loop.Now() - tt.waited)
 		w.loop.Run(w.loop.Now() + tt.later)
@@ -176,6 +178,7 @@ func TestServingExcusesOnlyTheImmediateRepeatOfADenial(t *testing.T) {
 func TestServingExcusesTheRepeatOfAnothersDenialOnlyUnderASharedLimit(t *testing.T) {
 	for sharesLimit, want := range map[bool]string{true: "", false: "Serving"} {
 		w := begun(t, servingPlan(smallLimits["2 a second"], 2, 1, quota.Second))
+		w.tolerances.Happen(tolerance.StoreOutage)
 		denied := &steadyCustomer{region: w.region("us"), interval: quota.Second}
 		other := &steadyCustomer{region: w.region("us"), interval: quota.Second}
 		if sharesLimit {
@@ -209,6 +212,7 @@ func TestServingExcusesOnlyTheFirstSecondOfADistantMove(t *testing.T) {
 		p := servingPlan(smallLimits["2 a second"], 2, 1, quota.Second)
 		p.Faults.Network.Delay = tt.delay
 		w := begun(t, p)
+		w.tolerances.Happen(tolerance.StoreOutage)
 		sentAt := w.loop.Now() - tt.took
 		c := &steadyCustomer{region: w.region("us"), outlasted: 1}
 		c.request.Descriptors = make([]enforce.Descriptor, tt.limits)

@@ -12,13 +12,13 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/plan"
+	"github.com/quorate/quorate/sim/internal/tolerance"
 	"github.com/quorate/quorate/sim/workload"
 )
 
 const (
-	servingRequests  = "requests that the promise Serving judges"
-	deniedByStore    = "denials of steady customers while their store works"
-	besideANeighbour = "denials of steady customers while a second store has just failed or recovered"
+	servingRequests = "requests that the promise Serving judges"
+	deniedByStore   = "denials of steady customers while their store works"
 )
 
 // smallLimits are those whose agents' parts are smallest.
@@ -392,8 +392,9 @@ func TestSteadyCustomersAreServedWhateverElseHappensInAnOutage(t *testing.T) {
 				p := servingPlan(limit, 3, 2, 25*quota.Second)
 				shape(&p)
 				r := keeps(t, p, 1)
-				if r.Counts[servingRequests] < 20 || r.Counts[besideANeighbour] > 1 {
-					t.Errorf("%d requests are judged, and %d excused", r.Counts[servingRequests], r.Counts[besideANeighbour])
+				excused := r.Tolerances.Applied[tolerance.SecondStore.Name]
+				if r.Counts[servingRequests] < 20 || excused > 1 {
+					t.Errorf("%d requests are judged, and %d key-seconds excused", r.Counts[servingRequests], excused)
 				}
 				if slices.Contains(p.Features, draw.Raise.Name) && r.Counts["raises during an outage"] != 1 {
 					t.Error("no limit was raised")

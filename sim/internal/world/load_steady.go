@@ -23,7 +23,9 @@ type steadyCustomer struct {
 	region, asks *region
 	request      enforce.Request
 	name         string
-	interval     quota.Micros
+	// key is that of their first descriptor.
+	key      quota.Key
+	interval quota.Micros
 	// hasNoSpare says that one of their limits is a window, or so small that its tally has only two hits.
 	hasNoSpare bool
 	// isSticky says that they ask only the first agent of a region. Otherwise they ask any.
@@ -118,6 +120,7 @@ func (w *World) halfOfLimits(limits []rules.Limit) (interval quota.Micros, ok bo
 func (c *steadyCustomer) begin(w *World, after quota.Micros) {
 	c.region = w.regions[0]
 	c.asks = c.region
+	c.key = requestKey(c.request.Domain, c.request.Descriptors[0].Entries)
 	w.loop.After(after, c.send)
 }
 
