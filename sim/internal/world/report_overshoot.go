@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/check"
 	"github.com/quorate/quorate/sim/internal/ratecheck"
 	"github.com/quorate/quorate/sim/internal/tolerance"
@@ -48,6 +49,20 @@ func (w *World) noteServed(c *caller, k quota.Key, l *rules.Limit, cost quota.To
 	s.judged = len(s.admissions)
 	if _, raised := w.truth.Current().Rules().LimitOf(k); raised != nil {
 		s.limit = raised
+	}
+}
+
+// noteRefunded records the refunds of a settlement that the store has applied.
+func (a *agent) noteRefunded(req enforce.Request, d *enforce.Decision) {
+	c := &caller{req: req, wall: a.wall()}
+	for i := range d.Statuses {
+		asked := &req.Descriptors[i]
+		if !asked.Refund || d.Statuses[i].Rule == nil {
+			continue
+		}
+		for k, l := range a.ratesOf(c, asked, &d.Statuses[i]) {
+			a.region.w.noteServed(c, k, l, -l.Cost(quota.Whole(*asked.Hits)))
+		}
 	}
 }
 

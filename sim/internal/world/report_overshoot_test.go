@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/check"
 	"github.com/quorate/quorate/sim/internal/plan"
 )
@@ -32,6 +33,31 @@ func TestSeenOvershootIncludesWhatIsTolerated(t *testing.T) {
 		if have := w.seenOvershoot(); !maps.Equal(have, tc.want) || broken(w) != "" {
 			t.Errorf("%s: have %v and %q broken, want %v", name, have, broken(w), tc.want)
 		}
+	}
+}
+
+// A call takes all 20 tokens, its settlement returns 12, and the next call spends these again.
+func TestTheRefundOfASettlementIsNoOvershoot(t *testing.T) {
+	const budget = "{domain: other, descriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 10}}]}"
+	p := nearby("unit: hour, requests_per_unit: 20, quota: {standing_share: 1}", 1, 1)
+	p.Rules = append(p.Rules, quota.Source{Name: "budget.yaml", Text: budget}) // only then do agents have settlers
+	w := begun(t, p)
+	us := w.region("us")
+	w.request(us, 0, 20, "")
+	w.pass(quota.Second)
+	call := enforce.Request{Domain: "shop", Descriptors: []enforce.Descriptor{{Entries: p.Keys[0].Entries}}}
+	settlement, err := enforce.Settlement(call, 20, 8)
+	if err != nil {
+		t.Fatal(err)
+	}
+	us.agents[0].rounds.settler.settle("first", settlement, func(bool) {})
+	w.pass(quota.Second)
+	w.request(us, 0, 12, "")
+	w.pass(quota.Second)
+
+	want := map[string]float64{"default settings, no Redis faults": 0}
+	if have := w.seenOvershoot(); !maps.Equal(have, want) || w.audit.keys[0].denied > 0 {
+		t.Errorf("have %v and %v denied, want %v", have, w.audit.keys[0].denied, want)
 	}
 }
 
