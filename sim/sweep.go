@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"runtime"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/plan"
 	"github.com/quorate/quorate/sim/internal/tolerance"
+	"github.com/quorate/quorate/sim/internal/world"
 )
 
 // Sweep is what many runs found together.
@@ -173,6 +175,19 @@ func (s *Sweep) addKnown(finding string, seeds ...uint64) {
 		s.Known = map[string][]uint64{}
 	}
 	s.Known[finding] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Known[finding], seeds))))
+}
+
+// BrokenTotals describes each total of the sweep that exceeds its bound, although no single run needs to have failed.
+func (s *Sweep) BrokenTotals() (broken []string) {
+	for _, afterFaults := range []bool{false, true} {
+		offered, wrong := world.ServedCounts(afterFaults)
+		most := tolerance.MostDeniedInSweep(s.Sometimes[offered])
+		if s.Sometimes[wrong] > most {
+			broken = append(broken,
+				fmt.Sprintf("%d %s, where %d of %d may be", s.Sometimes[wrong], wrong, most, s.Sometimes[offered]))
+		}
+	}
+	return broken
 }
 
 // Clone returns a copy that shares nothing with s that Add changes.

@@ -104,6 +104,10 @@ func sweep(c *cobra.Command, o sweepOptions) error {
 	if !s.Broken() {
 		return nil
 	}
+	if s.Violations == 0 {
+		return cli.Fail(cli.No, fmt.Errorf("the runs together violated a guarantee: %s", s.BrokenTotals()[0]),
+			"Compare the count with that of the same seeds before the change.")
+	}
 	var seeds []string
 	for _, r := range s.Failed {
 		seeds = append(seeds, fmt.Sprint(r.Seed))

@@ -63,8 +63,8 @@ func cpu() string {
 	return fmt.Sprintf("%s, %d cores", name, runtime.GOMAXPROCS(0))
 }
 
-// Broken reports whether any run broke a promise.
-func (s Sweep) Broken() bool { return s.Violations > 0 }
+// Broken reports whether any run broke a promise, or all runs together did.
+func (s Sweep) Broken() bool { return s.Violations > 0 || len(s.BrokenTotals()) > 0 }
 
 // Write prints the summary of a sweep.
 func (s Sweep) Write(out io.Writer) error {
@@ -118,8 +118,11 @@ func (s Sweep) Write(out io.Writer) error {
 
 // verdict counts the runs that did not keep every promise, those with known findings included.
 func (s Sweep) verdict() (parts []string) {
-	if s.Broken() {
+	if s.Violations > 0 {
 		parts = append(parts, fmt.Sprintf("BROKEN in %d of %d runs", s.Violations, s.Seeds))
+	}
+	for _, total := range s.BrokenTotals() {
+		parts = append(parts, "BROKEN by "+total)
 	}
 	known := map[uint64]bool{}
 	for _, seeds := range s.Known {

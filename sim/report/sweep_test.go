@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/sim"
 	"github.com/quorate/quorate/sim/internal/tolerance"
+	"github.com/quorate/quorate/sim/internal/world"
 )
 
 func TestASweepsHeadlineCountsEveryRun(t *testing.T) {
@@ -28,6 +29,19 @@ func TestASweepsHeadlineCountsEveryRun(t *testing.T) {
 	} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("have\n%s\nwant %q", b.String(), want)
+		}
+	}
+}
+
+func TestTooManyWrongDenialsBreakASweepWithoutAFailedRun(t *testing.T) {
+	for _, afterFaults := range []bool{false, true} {
+		for denied, want := range map[int]bool{3: false, 15: false, 16: true} {
+			offered, wrong := world.ServedCounts(afterFaults)
+			s := Sweep{Sweep: sim.Sweep{Seeds: 3000, Sometimes: sim.Counts{offered: 260_000, wrong: denied}}}
+			verdict := strings.Join(s.verdict(), ", ")
+			if s.Broken() != want || strings.Contains(verdict, "BROKEN") != want {
+				t.Errorf("%d %s: have broken %v and %q, want %v", denied, wrong, s.Broken(), verdict, want)
+			}
 		}
 	}
 }

@@ -238,7 +238,7 @@ var (
 		// A limit per second denies some requests until its lease has followed the demand, also at the end of a spike.
 		Name:   "leases follow demand late",
 		Needs:  noFault,
-		Amount: "one token in DeniedAtHalf, or in DeniedBelowLimit",
+		Amount: "of one key, one token in DeniedAtHalf or in DeniedBelowLimit; of a sweep, MostDeniedInSweep",
 	})
 	LostPayment = add(Tolerance{
 		// The payment arrives late or never, or another limit denies the request meanwhile. No budget loses anything.
@@ -290,3 +290,10 @@ const (
 	// FairShare and WindowUse are the parts of its fair share, and of a fixed window, that a region must get.
 	FairShare, WindowUse = 0.95, 0.9
 )
+
+// MostDeniedInSweep bounds MovingDemand for all runs of a sweep together. It returns how many requests at half of a
+// limit may be wrongly denied. Sweeps measure about 1 in 100,000, and the constant allows for chance in a short one.
+func MostDeniedInSweep(offered int) int {
+	const byChance, oneIn = 5, 25_000
+	return byChance + offered/oneIn
+}
