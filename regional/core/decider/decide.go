@@ -168,7 +168,7 @@ type task struct {
 	timeout  timeoutCause
 	// unanswered is TakeResult.Unanswered of its last call.
 	unanswered time.Duration
-	// chargedDenied is what each budget was charged of a denied cost. Unlike the verdicts, it outlasts a new plan.
+	// chargedDenied is what each limit was charged of a denied cost. Unlike the verdicts, it outlasts a new plan.
 	chargedDenied map[quota.Key]quota.Tokens
 
 	verdicts []bucket.Verdict // buffer for an answer of the cache

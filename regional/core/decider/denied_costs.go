@@ -61,17 +61,14 @@ func (t *task) keepRemainder(it, spent *item) {
 	it.question, it.waited = &rest, false
 	it.recordProbe(&spent.v, spent.answeredAt, it.basis)
 	it.v.Admitted = !it.over()
-	if !it.budget {
-		return
-	}
 	if t.chargedDenied == nil {
 		t.chargedDenied = map[quota.Key]quota.Tokens{}
 	}
 	t.chargedDenied[it.ask.Key] += it.planned.ask.Cost - rest.ask.Cost
 }
 
-// deductCharged lowers the costs of a new plan by what budgets were charged under an earlier one. Otherwise a request
-// would pay twice if the rules change while it waits.
+// deductCharged lowers the costs of a new plan by what its limits were charged under an earlier one. Otherwise a
+// request would pay twice if the rules change while it waits.
 func (t *task) deductCharged() {
 	if t.chargedDenied == nil {
 		return

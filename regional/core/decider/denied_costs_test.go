@@ -113,6 +113,20 @@ func TestDeniedCostsWaitForALease(t *testing.T) {
 	}
 }
 
+// The store gets new rules while the request waits, so the request is planned again.
+func TestADeniedCostCountsOnceAcrossAnEdit(t *testing.T) {
+	w := newWorld(t, dialectRules)
+	w.onAwait = func(quota.Key) error {
+		w.onAwait = nil
+		w.adopt(dialectRules + "  - {key: new, rate_limit: {unit: hour, requests_per_unit: 1}}\n")
+		return nil
+	}
+	dec := w.want("no lease comes", true, w.gateway(0, d("part=a", 3000)))
+	if level := w.tokens("part=a"); !dec.Waited || level != -2000 {
+		t.Errorf("have level %d and %+v, want -2000 after a wait", level, dec)
+	}
+}
+
 func TestDeniedCostsCountAfterTheGatewayHasGone(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
