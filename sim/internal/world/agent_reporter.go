@@ -109,7 +109,7 @@ func (c reporter) Alone(_ quota.Micros, asks []usage.Check, charge bool) []allow
 		}
 		net := all[i].Net(&ask)
 		r.checkFallback(&ask, &all[i].Verdict)
-		a.region.w.trackedNow().chargedBudget(ask.Key, net)
+		a.region.w.trackedNow().chargedBudget(&ask, net)
 	}
 	if charged {
 		a.refunded += max(0, -asks[0].Cost)
@@ -171,7 +171,7 @@ func (r *rounds) undone(asks []usage.Check, net []quota.Tokens, certain bool) {
 		if tokens != 0 {
 			a.region.w.count("late charges undone")
 			a.region.lines.seen.GaveBack(a.name, &asks[i], tokens)
-			tr.chargedBudget(asks[i].Key, -tokens)
+			tr.chargedBudget(&asks[i], -tokens)
 		}
 	}
 }
@@ -190,12 +190,12 @@ func (r *rounds) checkDoubt(tr *trackedRequest, a *usage.Check, givenBack quota.
 		return
 	case !a.WriteID.IsZero():
 		r.a.region.lines.noteReversal(r, a)
-		tr.chargedBudget(a.Key, -max(0, a.Cost))
+		tr.chargedBudget(a, -max(0, a.Cost))
 		tr.waive(max(a.Cost, -a.Cost))
 		return
 	case a.Cost > 0 && givenBack == 0:
 		w.count("calls in doubt that the leader has ruled out")
-		tr.chargedBudget(a.Key, -seen.RuledOut(a))
+		tr.chargedBudget(a, -seen.RuledOut(a))
 		return
 	case a.Cost <= 0 || a.Settles: // the agent has counted it again
 	case r.a.hasLeft || a.Made <= r.a.region.lines.knownFrom:

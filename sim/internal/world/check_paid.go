@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
+	"github.com/quorate/quorate/sim/internal/draw"
 	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
@@ -19,11 +20,19 @@ type trackedRequest struct {
 	region   *region
 	agent    *agent
 	came     quota.Micros
+	// answered is 0 while it waits.
+	answered quota.Micros
 	req      enforce.Request
+	// route has the limit of each descriptor, and is nil unless the request is the gateway's.
+	route draw.Route
 
 	// held is the net charge to each key, in the store and in the agent's memory. Prefetched tokens, and what a rate
 	// admits without the store, are paid at other times and are not in it.
 	held map[quota.Key]quota.Tokens
+	// forfeited is the part of held that counts against a budget, but is never billed.
+	forfeited map[quota.Key]quota.Tokens
+	// beyondDebt is the cost that the store has left uncharged, because a rate limit had its largest debt.
+	beyondDebt map[quota.Key]quota.Tokens
 	// stored is what the store has charged to each key. Other agents see no more of held than that.
 	stored map[quota.Key]quota.Tokens
 	// paid is the sum of held.
@@ -70,6 +79,7 @@ func (wl *budgetWorkload) track(a *agent, req enforce.Request) *trackedRequest {
 	tr := &trackedRequest{
 		workload: wl, region: a.region, agent: a, came: wl.w.loop.Now(), req: req,
 		held: map[quota.Key]quota.Tokens{}, stored: map[quota.Key]quota.Tokens{},
+		forfeited: map[quota.Key]quota.Tokens{}, beyondDebt: map[quota.Key]quota.Tokens{},
 	}
 	wl.requests = append(wl.requests, tr)
 	wl.undecided = append(wl.undecided, tr)
@@ -90,6 +100,7 @@ func (tr *trackedRequest) end(d enforce.Decision, ok bool) {
 		tr.decision = &d
 	}
 	wl := tr.workload
+	tr.answered = wl.w.loop.Now()
 	wl.undecided = slices.DeleteFunc(wl.undecided, func(other *trackedRequest) bool { return other == tr })
 }
 
@@ -149,16 +160,26 @@ func (tr *trackedRequest) chargedRemotely(k quota.Key, cost quota.Tokens) {
 }
 
 // chargedBudget is chargedRate for a budget.
-func (tr *trackedRequest) chargedBudget(k quota.Key, net quota.Tokens) {
-	if tr != nil {
-		tr.held[k] += net
-		tr.paid.budgets += net
+func (tr *trackedRequest) chargedBudget(a *usage.Check, net quota.Tokens) {
+	if tr == nil {
+		return
+	}
+	tr.held[a.Key] += net
+	tr.paid.budgets += net
+	if a.Until != 0 {
+		tr.forfeited[a.Key] += net
 	}
 }
 
 func (tr *trackedRequest) noteStored(k quota.Key, net quota.Tokens) {
 	if tr != nil {
 		tr.stored[k] += net
+	}
+}
+
+func (tr *trackedRequest) noteBeyondDebt(k quota.Key, uncharged quota.Tokens) {
+	if tr != nil {
+		tr.beyondDebt[k] += uncharged
 	}
 }
 
@@ -202,6 +223,7 @@ func (tr *trackedRequest) tookRates(asks []bucket.Ask, verdicts []bucket.Verdict
 		case admitted && verdicts[i].Holding != bucket.Allowed:
 			tr.chargedRate(a.Key, a.Cost-verdicts[i].Uncharged)
 			tr.noteStored(a.Key, a.Cost-verdicts[i].Uncharged)
+			tr.noteBeyondDebt(a.Key, verdicts[i].Uncharged)
 		case !verdicts[i].Admitted:
 			tr.lacked(a.Key, a.Cost-verdicts[i].Level)
 		}
@@ -213,7 +235,7 @@ func (tr *trackedRequest) tookBudgets(asks []usage.Check, verdicts []usage.Verdi
 	for i, a := range asks {
 		switch {
 		case admitted:
-			tr.chargedBudget(a.Key, verdicts[i].Net(&a))
+			tr.chargedBudget(&a, verdicts[i].Net(&a))
 			tr.noteStored(a.Key, verdicts[i].Net(&a))
 		case !verdicts[i].Fits:
 			tr.lacked(a.Key, a.Need-verdicts[i].Spendable(a.Limit))
@@ -300,6 +322,10 @@ func (tr *trackedRequest) cameToRemovedRegion(s *enforce.Status) bool {
 // was denied.
 func (tr *trackedRequest) checkPaid() {
 	if tr.decision == nil || tr.troubles&orphaned != 0 {
+		return
+	}
+	if tr.route != nil {
+		tr.checkDeclared()
 		return
 	}
 	due := tr.due()

@@ -31,7 +31,7 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 	}
 	if isFull {
 		a.owedFull[k] += cost
-		if !c.req.Settle && !l.Settle { // these costs are never denied
+		if !c.hasLateCost() && !l.Settle { // these costs are never denied
 			m := ratecheck.FromMemory{Agent: a.name, Key: k, Cost: cost, Came: c.came}
 			m.Part = r.largestPart(k, a.local.Agents())
 			m.IsBounded = policy == rules.OnStoreFailureBounded
@@ -56,7 +56,7 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 	}
 	a.owe(k, l, cost)
 	r.excuseTwoEdits(k, cost)
-	if c.req.Settle {
+	if c.hasLateCost() {
 		a.settled[k] += cost
 	}
 	w.rates.AdmitSince(r.number, k, cost, c.came) // it may have waited for the store

@@ -24,7 +24,7 @@
 //
 // Who uses the cluster:
 //
-//	load*.go            callers: steady requests, refunds, the budget workload, workers that wait
+//	load*.go            callers: steady requests, refunds, the budget workload, gateways, workers that wait
 //	operator*.go        edits, limits of single keys, removed regions, restores, the upgrade
 //	company.go          connects package company, a seller of plans that checks its invoices
 //	observer.go         what the stores and agents report to it
@@ -41,6 +41,8 @@
 //	check_fixed_window.go     fixed windows
 //	check_edits.go            what an edit or a reset must keep
 //	check_paid.go             each request of the budget workload pays its cost, and harms no other
+//	check_costs.go            each request of a gateway is charged what its mode and its rules declare
+//	check_gateways.go         after the faults, a gateway is stopped at the limit
 //	check_exact.go            after the faults, a customer can spend what is left of a budget
 //	check_liveness.go         after the faults, each region gets its fair share
 //	check_denials.go          wrong denials

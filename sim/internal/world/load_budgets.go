@@ -26,11 +26,13 @@ type budgetWorkload struct {
 	tamperRate float64
 	// requests are all requests so far, and undecided those without an answer.
 	requests, undecided []*trackedRequest
+	// probed has the time of the first probe of each rule of the gateway.
+	probed map[draw.GatewayLimit]quota.Micros
 }
 
 // startBudgetWorkload schedules the workload's requests.
 func (w *World) startBudgetWorkload() {
-	wl := &budgetWorkload{w: w, rand: w.budgets.rand, keys: w.budgetKeys()}
+	wl := &budgetWorkload{w: w, rand: w.budgets.rand, keys: w.budgetKeys(), probed: map[draw.GatewayLimit]quota.Micros{}}
 	w.budgets.workload = wl
 	if w.has(draw.RandomWishes) {
 		wl.tamperRate = draw.OneOf(wl.rand, 0.3, 1)
@@ -267,12 +269,18 @@ func (wl *budgetWorkload) declareCost() {
 
 // isSpent reports whether descriptor i owes its whole cost even if the request is denied.
 func (tr *trackedRequest) isSpent(i int) bool {
+	if tr.route != nil {
+		return tr.declaresLateCost()
+	}
 	d := &tr.req.Descriptors[i]
 	return slices.Contains(draw.CostsAfterKeys, d.Entries[0].Key) && *d.Hits > 1 && !tr.req.Reserves
 }
 
 // hasSpent reports whether the request rightly keeps its charge to a key after a denial.
 func (tr *trackedRequest) hasSpent(k quota.Key) bool {
+	if tr.route != nil {
+		return tr.keepsDenied(k)
+	}
 	return tr.isSpent(0) && k == spentKey
 }
 

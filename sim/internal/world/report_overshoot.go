@@ -20,7 +20,7 @@ import (
 type servedKey struct {
 	// admissions are in the order of their answers, and without what was refunded.
 	admissions []check.Admission
-	// hasLateCost is set if a settlement has charged the key, which needs no tokens.
+	// hasLateCost is set if a late cost has been charged to the key, which needs no tokens.
 	hasLateCost bool
 	// judged is how many admissions came before any exception of the promise Outage, and limit the highest of those.
 	judged int
@@ -41,7 +41,7 @@ func (w *World) noteServed(c *caller, k quota.Key, l *rules.Limit, cost quota.To
 		s.refund(-cost)
 		return
 	}
-	s.hasLateCost = s.hasLateCost || c.req.Settle
+	s.hasLateCost = s.hasLateCost || c.hasLateCost()
 	s.admissions = append(s.admissions, check.Admission{Cost: cost, Sent: c.came, Answered: w.loop.Now()})
 	if w.hasOutageException() {
 		return
