@@ -19,12 +19,6 @@ var (
 		Needs:  allOf(ClientFailure),
 		Amount: "its cost or its estimate, which a meter may lack",
 	})
-	WaivedFinalCost = add(Tolerance{
-		// The agent cannot tell whether the store has the cost, and doubt goes in the customer's favour.
-		Name:   "an agent has stopped before its store answered a final cost",
-		Needs:  allOf(AgentStop, StoreFailure),
-		Amount: "that cost, which the invoice may lack",
-	})
 	AbandonedSettlement = add(Tolerance{
 		// Only the client knows the actual cost, and a hold is never billed.
 		Name:   "a client has given up a settlement",

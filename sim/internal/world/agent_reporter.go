@@ -166,7 +166,6 @@ func (r *rounds) undone(asks []usage.Check, net []quota.Tokens, certain bool) {
 			r.checkDoubt(tr, &asks[i], net[i], waited)
 		}
 	}
-	r.hasWaived = false
 	for i, tokens := range net {
 		if tokens != 0 {
 			a.region.w.count("late charges undone")
@@ -182,9 +181,6 @@ func (r *rounds) checkDoubt(tr *trackedRequest, a *usage.Check, givenBack quota.
 	w := r.a.region.w
 	seen := r.a.region.lines.seen
 	switch {
-	case a.Final && r.hasWaived:
-		w.observer.MayLose(tolerance.WaivedFinalCost, usage.Entry{Key: a.Key, Net: a.Cost})
-		return
 	case a.Final:
 		r.a.region.lines.noteLeftToBooks(r, a)
 		return
@@ -230,9 +226,6 @@ func (r *rounds) orphanStrays(e exitTolerances) {
 	observer.MayLose(e.memory, owed...)
 	observer.MayLoseCalls(e.calls, r.a.region.name)
 }
-
-// waived implements ReporterConfig.Waived.
-func (r *rounds) waived(int) { r.hasWaived = true }
 
 // noteHanding records the batches that go to the leader instead of the store.
 func (r *rounds) noteHanding(handed []usage.Batch) {

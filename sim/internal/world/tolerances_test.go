@@ -205,23 +205,6 @@ func TestAStopLosesNoTokenWhileTheLeaderCanBeReached(t *testing.T) {
 	}
 }
 
-func TestOnlyAPartitionExcusesTheLateCostsOfARemovedRegion(t *testing.T) {
-	for isCut, want := range map[bool]string{true: "", false: "Excuse"} {
-		w := newShop(t, "unit: month, requests_per_unit: 1000, quota: {on_store_failure: allow}", "eu", "us")
-		w.happen(Event{Kind: plan.Outage, Region: "eu"})
-		if isCut {
-			w.happen(Event{Kind: plan.Cut, Region: "eu"})
-		}
-		w.request(w.region("eu"), 0, 1, "")
-		w.pass(2 * tolerance.Recent)
-		w.tolerances.Happen(tolerance.Removal)
-		w.region("eu").forgotten(true)
-		if have := broken(w); have != want {
-			t.Errorf("partitioned: %v: have %q broken, want %q", isCut, have, want)
-		}
-	}
-}
-
 func TestOnlyAStoreFailureExcusesAnAbandonedTake(t *testing.T) {
 	for fault, want := range map[tolerance.Fault]string{tolerance.StoreTimeout: "", tolerance.Partition: "Excuse"} {
 		w := newShop(t, "unit: minute, requests_per_unit: 100", "eu", "us")
