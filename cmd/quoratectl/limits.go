@@ -282,6 +282,7 @@ func changeLimit[Q limitRequest](t *tool, c *cobra.Command, call adminCall[Q, *q
 			"a budget is reset for one customer at a time"})
 	}
 	result := limitview.ToLimitChange(a, t.awaitRegions(c.Context(), show.ToOutstanding(a.GetOutstanding())))
+	t.awaitCensus(c, patience, "")
 	t.warnOfBlocks(c, q.GetKey().GetDomain(), keysIn(q.GetKey().GetEntries()))
 	result.Removed = c.Name() == "rm"
 	if key := q.GetKey(); !result.Removed {

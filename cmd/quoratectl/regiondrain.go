@@ -23,7 +23,8 @@ func (t *tool) regionsDrain() *cobra.Command {
 		Long: "Reclaims the region's share of every limit, and the unspent tokens of its leases. Move its\n" +
 			"traffic elsewhere first. A drained region still serves requests from capacity that the others do\n" +
 			"not need, and holds a key's tokens until a few seconds after its last request.\n\n" +
-			"The command lists what the region still holds. Once that is nothing, stop the agents or run\n" +
+			"The command waits until the region has said which keys it has served, so that all other keys get\n" +
+			"its tokens. It lists what the region still holds. Once that is nothing, stop the agents or run\n" +
 			"regions rm.",
 		ValidArgsFunction: t.completeRegions,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -41,6 +42,7 @@ func (t *tool) regionsDrain() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			t.awaitCensus(c, max(time.Until(deadline), time.Second), name)
 			r, err = t.awaitRecall(c, r, deadline)
 			if err != nil {
 				return err

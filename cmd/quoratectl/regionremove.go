@@ -54,6 +54,9 @@ func (t *tool) regionsRm() *cobra.Command {
 			}); err != nil {
 				return err
 			}
+			if a.GetChanged() && wait > 0 {
+				t.awaitCensus(c, patience, "")
+			}
 			done := "removed"
 			if !a.GetChanged() {
 				done = "no change"

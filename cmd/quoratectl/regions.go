@@ -60,6 +60,9 @@ func (t *tool) regionsAdd() *cobra.Command {
 				return err
 			}
 			t.warnOfSize(c)
+			if a.GetChanged() {
+				t.awaitCensus(c, patience, "")
+			}
 			done := "no change"
 			switch {
 			case a.GetChanged() && old > 0:

@@ -1,6 +1,7 @@
 package bucket
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -50,6 +51,13 @@ func (s *Store) Clone() *Store {
 
 // Len returns the number of records.
 func (s *Store) Len() int { return len(s.records) }
+
+// Keys returns the keys that have a record, in ascending order.
+func (s *Store) Keys() []quota.Key { return slices.Sorted(maps.Keys(s.records)) }
+
+// RecordScan returns the next page of the keys that have a record, and says whether it is the last. All pages together
+// have each key whose record exists from the first page to the last. They may have others, and may repeat a key.
+type RecordScan func(context.Context) (keys []quota.Key, isDone bool, err error)
 
 // Current reports whether the store has this incarnation and this configuration. Otherwise a take
 // that names them is stale.

@@ -200,6 +200,17 @@ func (s *Store) Replaced() string {
 	return s.replaced
 }
 
+// ScanRecords implements uplink.Store. The scan has one page.
+func (s *Store) ScanRecords() bucket.RecordScan {
+	return func(ctx context.Context) (keys []quota.Key, isDone bool, err error) {
+		err = s.do(ctx, func(b *bucket.Store, _ quota.Micros) error {
+			keys = b.Keys()
+			return nil
+		})
+		return keys, true, err
+	}
+}
+
 // Renew implements uplink.Store.
 func (s *Store) Renew(ctx context.Context, incarnation string, session quota.SessionID, deadline, trust quota.Micros) error {
 	return s.do(ctx, func(b *bucket.Store, now quota.Micros) error {

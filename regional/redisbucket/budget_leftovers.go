@@ -6,8 +6,6 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/redis/go-redis/v9"
-
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
@@ -88,7 +86,7 @@ func (b *budgetStore) noteScan(err error) {
 // scanForLeftovers deletes all leftovers, and then sends the calls that clear the lines' flags.
 func (b *budgetStore) scanForLeftovers(ctx context.Context, clears []lineCall) error {
 	err := b.s.scan(ctx, "*:hint:*", func(names []string) error { return b.deleteLeftoversAmong(ctx, names) })
-	if redis.HasErrorPrefix(err, "NOPERM") || redis.HasErrorPrefix(err, "unknown command") {
+	if refusesScan(err) {
 		return errNoScan
 	}
 	if err != nil {

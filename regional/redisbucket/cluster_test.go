@@ -111,6 +111,7 @@ func TestCluster(t *testing.T) {
 		{"takes across lines equal the reference", testTakesApart},
 		{"concurrent takes across lines keep the allowance", func(t *testing.T, c *redistest.Cluster) { testConcurrentTakes(t, c.URL()) }},
 		{"leftovers are deleted", func(t *testing.T, c *redistest.Cluster) { testLeftovers(t, c.URL()) }},
+		{"a scan finds all records", func(t *testing.T, c *redistest.Cluster) { testScanRecords(t, c.URL()) }},
 		{"records are carried over into lines", func(t *testing.T, c *redistest.Cluster) { testCarryOver(t, c.URL()) }},
 		{"lines move with their slot", testLinesMoveWithTheirSlot},
 		{"a node that is away leaves the other lines", testANodeDownLeavesOtherLines},

@@ -37,6 +37,7 @@ func everyOp() ledger.Batch {
 	b.Ops[0] = found
 	b.Ops = append(b.Ops, wholeSetBlocks())
 	b.Ops = append(b.Ops, ledger.Spend{Region: "eu", Session: 3, Key: "a|b=c", Tokens: 7})
+	b.Ops = append(b.Ops, ledger.Scanned{Region: "eu", Session: 3, Config: 4, Used: "\x00\x00\x00\xff", Since: 5})
 	b.Ops = append(b.Ops, ledger.ResetRule{Rule: "a/b", Limit: "c", Origin: ledger.Origin{Who: "operator/ann"}})
 	b.Ops = append(b.Ops, ledger.Upgrade{Version: quota.DialectVersion, Origin: ledger.Origin{Who: "operator/ann"}},
 		ledger.Post{Command: wholeCommand()})

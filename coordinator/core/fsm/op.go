@@ -80,6 +80,10 @@ func fromOp(op ledger.Op) (*ledgerv1.Op, error) {
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_Offer{Offer: &ledgerv1.Offer{Region: op.Region, Version: op.Version}}}, nil
 	case ledger.Adopted:
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_Adopted{Adopted: &ledgerv1.Adopted{Region: op.Region, Version: op.Version}}}, nil
+	case ledger.Scanned:
+		return &ledgerv1.Op{Kind: &ledgerv1.Op_Scanned{Scanned: &ledgerv1.Scanned{
+			Region: op.Region, Session: uint64(op.Session), Config: op.Config, Used: []byte(op.Used), SinceUs: int64(op.Since),
+		}}}, nil
 	case ledger.Post:
 		return &ledgerv1.Op{Kind: &ledgerv1.Op_Post{Post: fromCommand(op.Command)}}, nil
 	}
@@ -153,6 +157,12 @@ func toOp(m *ledgerv1.Op) (ledger.Op, error) {
 		return ledger.Offer{Region: k.Offer.GetRegion(), Version: k.Offer.GetVersion()}, nil
 	case *ledgerv1.Op_Adopted:
 		return ledger.Adopted{Region: k.Adopted.GetRegion(), Version: k.Adopted.GetVersion()}, nil
+	case *ledgerv1.Op_Scanned:
+		o := k.Scanned
+		return ledger.Scanned{
+			Region: o.GetRegion(), Session: quota.SessionID(o.GetSession()), Config: o.GetConfig(),
+			Used: quota.KeyFilter(o.GetUsed()), Since: quota.Micros(o.GetSinceUs()),
+		}, nil
 	case *ledgerv1.Op_Post:
 		return ledger.Post{Command: toCommand(k.Post)}, nil
 	}

@@ -17,7 +17,7 @@ func (t *accountTable) open(k quota.Key, s *split, now moment) *Account {
 	if s.Override { // no region has a standing share of it
 		return a
 	}
-	timeline := t.journal.timelineOf(k, s, now.clock)
+	timeline := t.timelineOf(k, s, now.clock)
 	if timeline.past == unknown {
 		a.spendAll(now)
 		return a
@@ -31,13 +31,20 @@ func (t *accountTable) open(k quota.Key, s *split, now moment) *Account {
 	return a
 }
 
+// timelineOf returns a key's timeline, whose replay begins after the last census that has found the key unused.
+func (t *accountTable) timelineOf(k quota.Key, s *split, clock quota.Micros) timeline {
+	timeline := t.journal.timelineOf(k, s, clock)
+	timeline.unusedAt = t.census.unusedAt(k, s)
+	return timeline
+}
+
 // maxOpeningOverflow returns an upper bound of the Overflow that a new account for the key of a could get, now or
 // later. An account with less must be kept, because dropping and reopening it would hand out the same tokens again.
 func (t *accountTable) maxOpeningOverflow(a *Account, now moment) quota.Tokens {
 	if a.split.Override {
 		return 0
 	}
-	timeline := t.journal.timelineOf(a.Key, a.split, now.clock)
+	timeline := t.timelineOf(a.Key, a.split, now.clock)
 	maximum := t.journal.cachedReplay(&timeline).maxOverflow.leftAt(a.split, now)
 	if timeline.past == guessed {
 		maximum = max(maximum, t.openByGuess(a.Key, a.split, now).overflowAt(now))

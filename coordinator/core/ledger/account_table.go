@@ -22,6 +22,7 @@ type accountTable struct {
 	// removed indexes the accounts in unseen whose rules are gone, by the limit that counts their keys now.
 	removed map[string][]removedRule
 	journal journal
+	census  censusState
 
 	sum       uint64         // of the hashes of all accounts
 	overdrawn int            // how many accounts are overdrawn
@@ -107,8 +108,12 @@ func (t *accountTable) resplit(now moment, used bool) {
 		t.count(a)
 	}
 	t.resplitGuesses(now, used)
+	was := t.journal.config
 	if hasJournal(t.version) {
 		t.journal.note(t.splits.roster, now, used)
+	}
+	if takesCensus(t.version) {
+		t.census.noteStep(&t.journal, t.splits.roster, was)
 	}
 }
 

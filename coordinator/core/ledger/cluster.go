@@ -46,6 +46,9 @@ func (op Upgrade) apply(l *Ledger) error {
 				}
 			}))
 		}
+		if !takesCensus(from) {
+			l.distrustRecords() // those of shares that have shrunk may have expired early
+		}
 		edit := Edit{Origin: op.Origin}
 		if recordsVersions(op.Version) {
 			edit.Raised = Versions{From: from, To: op.Version}

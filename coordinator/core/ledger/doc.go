@@ -48,10 +48,23 @@
 // The clock stands still while leaders change, and while a region may be using a share that the ledger still
 // counts as asleep. An entry of an older term is refused.
 //
+// # The census
+//
+// Standing shares that grow get no tokens, because the ledger does not see what a key has spent of those that have
+// shrunk. A census ends that caution. Each region names the keys that have a record under a share that has shrunk
+// (Scanned), and the ledger adds all keys with an account. Every other key has spent nothing of the capacity that has
+// moved, so one central counter would still have those tokens. Its new account replays only later edits, and the
+// regions fill its buckets that have no record. That keeps the Bound as long as:
+//
+//   - a region scans only after all its agents have adopted the last edit that has moved shares;
+//   - it keeps a record until the largest share under which the key has spent would have refilled;
+//   - every store that has counted such usage is scanned. After one is lost, no census is taken for one refill time;
+//   - the replay knows every census that an agent may know. Otherwise both would give out the tokens of a raise.
+//
 // # Where things are
 //
-// op.go lists the operations, but for those of blocks.go, budgets.go and spend.go. Each has its method apply in the
-// file of its subject:
+// op.go lists the operations, but for those of blocks.go, budgets.go, census.go and spend.go. Each has its method
+// apply in the file of its subject:
 // assign.go, account_table.go, session.go, region.go, config.go, rollout.go or cluster.go. An edit then goes from the roster (who may be
 // using which configuration) through split.go (the limit and shares of a key) to each account's pool.adopt, and leaves an aftermath.
 // For a key without an account, journal.go does the same later, when account_open.go needs it.

@@ -28,6 +28,7 @@ func appendLedger(b []byte, l *Ledger) []byte {
 		b = appendLater(b, "books", int64(l.books.Hash()))
 	}
 	b = appendLater(b, "journal", l.accounts.journal.hash())
+	b = appendLater(b, "census", l.accounts.census.hash())
 	return appendLater(b, "blocks", l.blocks.hash())
 }
 

@@ -52,6 +52,9 @@ type change struct {
 	// covers the earlier changes of the same keys, because a replay reaches those only through this one.
 	lasts quota.Micros
 
+	// entries name a single key. They are not stored, so only the edit that makes the change may read them.
+	entries string
+
 	// journal.add computes the other fields.
 	edit   *step
 	order  int // in edit.changes
@@ -143,7 +146,9 @@ func ownChanges(was, next *Config) (all []*change) {
 			if !isLeasedRate(l) || hasOwn && equalLimits(old, &l.Limit) {
 				continue
 			}
-			all = append(all, &change{limit: ownNameOf(entries, l.Name), rule: r.ID, was: old, lasts: inUseFor(&l.Limit)})
+			all = append(all, &change{
+				limit: ownNameOf(entries, l.Name), rule: r.ID, was: old, lasts: inUseFor(&l.Limit), entries: entries,
+			})
 		}
 	}
 	return all

@@ -20,6 +20,9 @@ const (
 	changeRecord // follows the record of its step
 	gapRecord
 	windowsRecord
+	shortfallRecord // this and the following are in census_record.go
+	storeRecord
+	censusRecord
 )
 
 // recordOverhead is what each record counts towards maxJournalBytes besides its length.

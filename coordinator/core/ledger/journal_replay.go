@@ -147,6 +147,8 @@ type timeline struct {
 	general []*step
 	lasts   quota.Micros // the longest time for which any of this matters
 	past    knowledge
+	// unusedAt is the number of a step after which all the key's buckets were full, or 0: see census.
+	unusedAt uint64
 }
 
 type keyEdit struct {
@@ -261,6 +263,7 @@ func (t *timeline) steps() []*step {
 	for _, e := range t.edits {
 		all = append(all, e.edit.rollout...)
 	}
+	all = slices.DeleteFunc(all, func(s *step) bool { return s.number <= t.unusedAt })
 	slices.SortFunc(all, func(a, b *step) int { return cmp.Compare(a.number, b.number) })
 	return slices.Compact(all)
 }
@@ -269,7 +272,7 @@ func (t *timeline) steps() []*step {
 func (t *timeline) appendSignature(b []byte) []byte {
 	window := rules.WindowOf(t.key)
 	b = appendInts(b, int64(window.Start), int64(window.End), int64(len(t.general)), int64(len(t.edits)))
-	b = appendUints(b, rules.ResetOf(t.key))
+	b = appendUints(b, rules.ResetOf(t.key), t.unusedAt)
 	b = appendOptionalLimit(b, t.limit)
 	for _, e := range t.edits {
 		b = appendOptionalLimit(appendUints(b, e.edit.number), e.was)

@@ -85,16 +85,18 @@ func (l *Ledger) Apply(index uint64, b Batch) Result {
 			l.resplit(true)
 		}
 	}
+	l.followCensus()
 	cur := l.current()
 	return Result{Index: index, Errs: errs, Config: cur.Version, Rules: cur.RulesVersion, Changed: cur.Version != before}
 }
 
 func (l *Ledger) apply(op Op) error {
 	switch op.(type) {
-	case Assign, Confirm, Spend, Drop, Post: // these change nothing that the books follow
+	case Assign, Confirm, Spend, Drop, Post, Scanned: // these change nothing that the books follow
 	case OpenSession, EndSession, MarkSilent, Offer, Adopted, SetRules, SetLimits, ResetRule, SetBlocks,
 		AddRegion, DrainRegion, RemoveRegion, Found, Upgrade, Lead:
 		defer l.followBooks()
+		defer l.followStores()
 	default: // also a pointer to an operation
 		return ErrUnknownOp
 	}

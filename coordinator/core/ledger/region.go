@@ -124,6 +124,7 @@ func (l *Ledger) forgetBooked() {
 			return
 		}
 		l.forget(l.regions[i])
+		l.followStores()
 		l.followBooks()
 	}
 }

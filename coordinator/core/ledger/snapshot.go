@@ -87,7 +87,7 @@ func (l *Ledger) WithoutBooks() State {
 		Cluster: l.cluster, Leader: l.leader, Sessions: l.sessions, Limits: l.limits, Version: l.version,
 		Hash: l.Hash(), Edits: l.edits.all, Blocks: slices.Collect(l.blocks.At(0)),
 		Accounts: make([]AccountState, 0, l.Len()+len(l.accounts.unseen)),
-		Journal:  l.accounts.journal.records(),
+		Journal:  append(l.accounts.journal.records(), l.accounts.census.records()...),
 	}
 	for _, r := range l.regions {
 		s.Regions = append(s.Regions, r.clone())
@@ -153,7 +153,11 @@ func Restore(s State) (*Ledger, error) {
 		l.accounts.count(acct)
 	}
 	l.accounts.indexRemoved(slices.Sorted(maps.Keys(l.accounts.unseen)))
-	if err := l.accounts.journal.restore(s.Journal, l.current()); err != nil {
+	steps, err := l.accounts.census.restore(s.Journal)
+	if err != nil {
+		return nil, err
+	}
+	if err := l.accounts.journal.restore(steps, l.current()); err != nil {
 		return nil, err
 	}
 	if s.Books != nil {
@@ -182,5 +186,7 @@ func (l *Ledger) Renumber(now time.Time) {
 	l.reconfigure(l.next(func(next *Config) { l.retireGenerations(next, last.Config) }))
 	l.current().Version = last.Config
 	l.resplit(true)
+	l.followStores()
+	l.distrustRecords() // the lost entries may have opened accounts
 	l.followBooks()
 }

@@ -66,3 +66,8 @@ func keepsCounters(v quota.ClusterVersion) bool { return v >= quota.ServingVersi
 
 // remoteChargeVersion is the first version whose pools pay remote charges.
 const remoteChargeVersion = quota.StrictVersion
+
+// censusVersion is the first version in which a census fills the buckets of unused keys after an edit.
+const censusVersion = quota.CommandsVersion
+
+func takesCensus(v quota.ClusterVersion) bool { return v >= censusVersion }

@@ -30,6 +30,10 @@ func (all regions) closeOp(now quota.Micros, op ledger.Op, err error, unknown bo
 		for _, r := range all {
 			r.rollout.offerAt = now // there may be room now
 		}
+	case ledger.Scanned:
+		if r := all[op.Region]; r != nil {
+			r.scanner = scanner{} // if the ledger does not have the result, the region scans again
+		}
 	case ledger.Offer:
 		if r := all[op.Region]; r != nil {
 			r.rollout.offering, r.rollout.noRoom = false, errors.Is(err, ledger.ErrNoRoom)

@@ -44,6 +44,9 @@ type region struct {
 	rollout    rollout
 	lastLeases lastLeases // empty while it has a session that is not ending
 
+	scanner      scanner
+	pushedCensus uint64 // the ID of the last census that its agents were asked to fetch
+
 	flights map[quota.Key]*flight
 	unsent  []quota.Key
 	lag     quota.Micros // average time from sending an assignment to its confirmation
@@ -66,6 +69,7 @@ type agent struct {
 	use      countedUse
 	// debitedSeq is the number of its last sync whose usage the tallies were debited with.
 	debitedSeq uint64
+	census     uint64 // the ID of the last one that it has got
 }
 
 // flight says where an assignment in flight was sent, and what the region has answered.
@@ -86,6 +90,7 @@ func (r *region) startSession(id quota.SessionID, until quota.Micros) {
 		r.agents[i].config, r.agents[i].answer = 0, 0
 	}
 	r.flights = map[quota.Key]*flight{}
+	r.scanner = scanner{}
 	if id != 0 {
 		r.lastLeases = lastLeases{}
 	}

@@ -28,6 +28,7 @@ func (t *Term) Push(now quota.Micros, l *ledger.Ledger) []Push {
 			continue
 		}
 		all = r.pushConfig(all, l, lr)
+		all = t.pushCensus(all, now, l, lr)
 		slices.Sort(r.unsent)
 		first := len(all)
 		for _, a := range r.agents {

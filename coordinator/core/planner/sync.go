@@ -87,6 +87,12 @@ func (t *Term) Report(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest)
 		return
 	}
 	isInSession := lr.Session != nil && lr.Session.Incarnation == req.Incarnation.ID
+	if req.Scan != nil {
+		if isInSession {
+			r.takeScan(now, req.Scan)
+		}
+		return
+	}
 	if isInSession && !hasOnlyChargesWithoutSession(req) {
 		t.takeReport(now, l, r, req)
 		t.debitUsage(now, l, r, r.debited.takeUsage(req))
@@ -325,5 +331,6 @@ func (t *Term) Answer(now, checked quota.Micros, l *ledger.Ledger, req quota.Syn
 	resp.Assignments = t.assignmentsFor(now, l, r, req.Agent)
 	resp.Elsewhere = t.elsewhere(now, l, r, req.Agent)
 	resp.Use = t.answerUse(now, r, req)
+	r.answerCensus(l, req, &resp)
 	return resp
 }

@@ -130,6 +130,10 @@ func (t *Term) Next(now quota.Micros, l *ledger.Ledger) (ops []ledger.Op, again 
 		ops = t.schedule.planDue(ops, now, l, t)
 	}
 	ops = t.charges.AppendSpends(ops, now)
+	ops, hasScan := t.appendScan(ops, l)
+	if hasScan {
+		again = now // for that of another region
+	}
 	tick := quota.MicrosOf(t.timing.Tick)
 	if propose = len(ops) > 0 || now >= t.ticked+tick; propose {
 		t.ticked = now

@@ -44,6 +44,8 @@ func FromRequest(r quota.SyncRequest) *quoratev1.SyncRequest {
 	m.RemoteCharges, m.ChargeResults = fromRemoteCharges(r.Remote)
 	m.RoundTripUs = r.RoundTrip.Microseconds()
 	m.TransitUs = r.Transit.Microseconds()
+	m.Census = r.Census
+	m.Scan = fromScanResult(r.Scan)
 	for _, l := range r.Levels {
 		m.Levels = append(m.Levels, &quoratev1.Level{Key: []byte(l.Key), Microtokens: int64(l.Tokens)})
 	}
@@ -121,6 +123,10 @@ func ToRequest(m *quoratev1.SyncRequest) (quota.SyncRequest, error) {
 	if r.Levels, err = each("levels", m.GetLevels(), toLevel); err != nil {
 		return quota.SyncRequest{}, err
 	}
+	r.Census = m.GetCensus()
+	if r.Scan, err = toScanResult(m.GetScan()); err != nil {
+		return quota.SyncRequest{}, err
+	}
 	if r.Use, err = toUseReport(m.GetUse()); err != nil {
 		return quota.SyncRequest{}, err
 	}
@@ -170,6 +176,10 @@ func FromResponse(r quota.SyncResponse) *quoratev1.SyncResponse {
 	m.Use = fromUseAnswer(r.Use)
 	m.ClusterVersion = uint32(r.Version)
 	m.HeldUs = r.Held.Microseconds()
+	m.ScanId = r.Scan.ID
+	m.ScanConfig = r.Scan.Config
+	m.Census = fromCensus(r.Census)
+	m.SyncNow = r.SyncNow
 	m.TimeUs = int64(r.Time)
 	if r.Config != nil {
 		m.Config = FromConfig(*r.Config)
@@ -239,6 +249,11 @@ func ToResponse(m *quoratev1.SyncResponse) (quota.SyncResponse, error) {
 		return quota.SyncResponse{}, err
 	}
 	if r.Look, err = each("look", m.GetLook(), ToKey); err != nil {
+		return quota.SyncResponse{}, err
+	}
+	r.Scan = quota.ScanOrder{ID: m.GetScanId(), Config: m.GetScanConfig()}
+	r.SyncNow = m.GetSyncNow()
+	if r.Census, err = toCensus(m.GetCensus()); err != nil {
 		return quota.SyncResponse{}, err
 	}
 	if r.Use, err = toUseAnswer(m.GetUse()); err != nil {

@@ -26,6 +26,7 @@ var (
 		Applied: []quota.Applied{{
 			Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second,
 		}},
+		Census: 1 << 63, Scan: &quota.ScanResult{ID: 20, Used: "aaaabbbb", Since: 21, Problem: "no SCAN"},
 		Age:       time.Hour,
 		Use:       &quota.UseReport{Term: 2, Since: -3, Keys: []quota.KeyUse{{Fingerprint: 1 << 63, Used: -4, Full: 5}}},
 		Uncounted: 17, ShadowMode: true,
@@ -66,6 +67,8 @@ var (
 		}},
 		Remote: remoteCharges,
 		Look:   []quota.Key{"api|user=3"},
+		Scan:   quota.ScanOrder{ID: 20, Config: 9}, SyncNow: true,
+		Census: &quota.Census{ID: 1 << 63, Keep: 2, Used: "aaaabbbb", Incarnation: "b", Since: 21},
 		Use: &quota.UseAnswer{
 			Term: 2, Now: 3, Secret: quota.UseSecret{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16},
 			Counted: true, Forgotten: 4, Behind: []quota.KeyBehind{{Index: 5, Full: 6}},

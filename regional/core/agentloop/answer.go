@@ -126,6 +126,10 @@ func (s *applying) step(ctx context.Context, l *Loop) (state, quota.Micros) {
 		l.receiveRemoteCharges(s.message.Remote)
 		l.reportLevels(ctx, s.message.Look)
 		l.receiveUsage(ctx, s)
+		l.outbox.due = l.outbox.due || s.message.SyncNow
+	}
+	if e.Renew != nil {
+		l.followCensus(&s.message.SyncResponse)
 	}
 	return l.resume(s), 0
 }

@@ -51,6 +51,9 @@ type Loop struct {
 	seen bucket.State
 	// config is the version of the configuration that decisions used at the last followConfig.
 	config uint64
+	// census is the ID of the last one that Local has got, and scan is nil unless the leader has ordered one.
+	census uint64
+	scan   *scan
 	// status lacks what Status takes from the keeper and from seen.
 	status Status
 }
@@ -92,7 +95,10 @@ func New(cfg Config) *Loop {
 func (l *Loop) Step(ctx context.Context) (wait quota.Micros) {
 	l.sendRemoteCharges()
 	l.state, wait = l.state.step(ctx, l)
-	return wait
+	if wait == 0 {
+		return 0
+	}
+	return min(wait, l.stepScan(ctx))
 }
 
 // Resting reports whether the loop is between two syncs, and done with the last message.

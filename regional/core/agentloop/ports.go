@@ -49,6 +49,8 @@ type Store interface {
 	// Apply applies assignments, each once, and returns an answer for each one that is applied. The
 	// error joins the reasons why others are not.
 	Apply(ctx context.Context, incarnation string, asks []bucket.ApplyAsk) ([]quota.Applied, error)
+	// ScanRecords begins to list the keys that have a record.
+	ScanRecords() bucket.RecordScan
 }
 
 // Local is the deciding side of the agent, to which a Loop passes rules and the region's state. Region implements it.
@@ -75,6 +77,11 @@ type Local interface {
 	Elsewhere([]quota.Elsewhere)
 	// Levels returns what the region has left of some keys, without those that no rule counts.
 	Levels(context.Context, []quota.Key) ([]quota.Level, error)
+	// Settled returns the adoption that decisions use. It returns nil if there is none, or if the store has yet to be
+	// charged with what was admitted without it.
+	Settled() *lease.Adoption
+	// AddCensus makes decisions follow a census, and the earlier ones that it keeps.
+	AddCensus(quota.Census)
 
 	// HasRules reports whether the agent has rules, without which it has no usage to report.
 	HasRules() bool

@@ -85,6 +85,8 @@ type Region struct {
 	// without error.
 	foreign atomic.Bool
 	owner   ownership
+	// censuses are those that still matter, oldest first.
+	censuses censuses
 }
 
 // NewRegion returns a region that has not read its store yet.

@@ -175,7 +175,7 @@ func (r *Region) enforce(s bucket.State, current, prev bucket.Adopted) error {
 	r.rules.known, r.rules.record = s, current
 	r.rules.prevRecord = prev
 	r.rules.removed = nil
-	r.cfg.Enforcer.Adopt(a)
+	a = r.adoptWithCensuses(a)
 	r.owner.foreignRules.Store(false)
 	r.updateView(s) // the new adoption needs the store's clock
 	r.cfg.Hooks.Adopted(old, a)

@@ -105,6 +105,7 @@ func (l *Loop) request(ctx context.Context, x *exchange, r reading) state {
 	})
 	l.cfg.Local.ReportUsage(&x.req)
 	x.req.RoundTrip, x.req.Transit = l.cfg.Local.SyncTime()
+	x.req.Census = l.census
 	x.state = r.state
 	l.seen = r.state
 	l.cfg.Local.Saw(l.seen, l.status.Agents)

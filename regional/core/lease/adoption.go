@@ -42,6 +42,12 @@ type Adoption struct {
 	// were empty at emptyAt, when nobody else used the region's shares any more.
 	lost, emptyAt quota.Micros
 
+	// disrupted has the disruptions that are not over yet, those of this configuration included.
+	disrupted disruptions
+	// pardons are those of the censuses, newest first. In the view of a pardon, fullAt is quota.Census.Since.
+	pardons []pardon
+	fullAt  quota.Micros
+
 	limits map[*rules.Limit]limit
 }
 
@@ -60,8 +66,9 @@ func (g *generation) precedesReset(key quota.Key, l *rules.Limit) bool {
 
 // limit holds what all keys of a limit have in common.
 type limit struct {
-	share    quota.Capacity
-	fullFrom quota.Micros // from then on a bucket without a record is full
+	share     quota.Capacity
+	fullFrom  quota.Micros // from then on a bucket without a record is full
+	disrupted disruption
 }
 
 // Adopt reads the configuration that region has adopted. s is the region's state, cur and prev are
@@ -93,6 +100,7 @@ func Adopt(region string, s bucket.State, cur, prev bucket.Adopted) (*Adoption, 
 	case hasLost:
 		a.unknown = true // from nothing: see Standing
 	}
+	a.traceDisruptions(b.Disrupted)
 	a.computeLimits()
 	return a, nil
 }
@@ -163,7 +171,7 @@ func (a *Adoption) computeLimits() {
 			} else if full, ok := share.TimeTo(0, share.Burst); ok {
 				fullFrom = min(bucket.Forever, max(a.since, a.emptyAt)+full)
 			}
-			a.limits[l] = limit{share: share, fullFrom: fullFrom}
+			a.limits[l] = limit{share: share, fullFrom: fullFrom, disrupted: a.disrupted.of(r, l)}
 		}
 	}
 }
@@ -182,7 +190,7 @@ func (a *Adoption) computeLimits() {
 //     empty, because that version may have counted the key.
 //
 // In all cases the bucket was empty when the region last lost its buckets, or returned from a configuration that the
-// ledger had forgotten.
+// ledger had forgotten. A later census voids all of this for a key that it has found unused.
 func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) bucket.Standing {
 	if l.Whole {
 		return a.whole(l)
@@ -194,6 +202,8 @@ func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) buc
 	if !ok {
 		known.share = l.StandingShare(a.Region, a.Shares)
 		known.fullFrom = bucket.Forever
+		_, ofConfig := a.Set.LimitOf(key)
+		known.disrupted = a.limits[ofConfig].disrupted
 	}
 	share := known.share
 	configured := a.configuredShare(key, l, share)
@@ -201,7 +211,17 @@ func (a *Adoption) Standing(key quota.Key, l *rules.Limit, now quota.Micros) buc
 		return reducedTo(share, a.standingSliding(key, l, configured, now >= known.fullFrom))
 	}
 	linger := lingerFor(share, configured)
+	if now < known.fullFrom || now < known.disrupted.KeepUntil {
+		a = a.viewOf(key)
+		if now < known.disrupted.KeepUntil && !a.isPardoned(known.disrupted.At) {
+			linger = max(linger, known.disrupted.linger(now))
+		}
+	}
 	full := bucket.Standing{Capacity: share, Base: share.Burst, Since: max(a.since, a.emptyAt), Linger: linger}
+	if a.isPardoned(full.Since) {
+		full.Since = 0 // as if the share had never changed
+		return full
+	}
 	if share.Burst == 0 || now >= known.fullFrom {
 		return full
 	}
@@ -308,6 +328,9 @@ func (a *Adoption) before(key quota.Key) (share quota.Capacity, grown growth, co
 		if g, ok := a.formerGrowth(key, l); ok {
 			grown = g
 		}
+	}
+	if a.isPardoned(grown.At) {
+		grown = growth{}
 	}
 	return l.StandingShare(a.Region, a.prev.shares), grown, true
 }

@@ -32,6 +32,8 @@ type blob struct {
 	After uint64 `json:"after"`
 	// history is that of the configuration After.
 	history
+	// Disrupted is that of the configuration After. It is empty before quota.CommandsVersion.
+	Disrupted disruptions `json:"disrupted,omitempty"`
 }
 
 type blobSource struct {
@@ -83,6 +85,7 @@ func Encode(c quota.Config, region string, cur *Adoption) ([]byte, error) {
 	if cur != nil {
 		b.After = cur.Version
 		b.history = cur.nextHistory()
+		b.Disrupted = cur.disrupted
 	}
 	text, err := json.Marshal(b)
 	if err != nil {

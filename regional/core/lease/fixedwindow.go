@@ -52,6 +52,7 @@ func (a *Adoption) StandingIn(w rules.Window, key quota.Key, l *rules.Limit, now
 	if !ok {
 		known.share = l.StandingShare(a.Region, a.Shares)
 	}
+	a = a.viewOf(key)
 	st := bucket.Standing{Capacity: known.share, Since: a.since, Lasts: lasts(w, wall)}
 	lost := a.lost
 	before, grown, counted := a.before(key)
@@ -68,6 +69,8 @@ func (a *Adoption) StandingIn(w rules.Window, key quota.Key, l *rules.Limit, now
 	case wall >= w.End, l.Renamed(key) != key:
 	case later(since):
 		st.Base = known.share.Burst
+	case a.isPardoned(since):
+		st.Base = known.share.Burst // nobody has spent the tokens by which the share has grown
 	case a.prev == nil:
 		if lost == 0 {
 			st.Base = known.share.Burst // the region's first rules

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/regional/core/agentloop"
 	"github.com/quorate/quorate/regional/core/decider"
 	"github.com/quorate/quorate/regional/core/demand"
+	"github.com/quorate/quorate/regional/core/lease"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -171,6 +172,8 @@ func (m *memory) State(context.Context) (bucket.State, error) {
 
 func (m *memory) Replaced() string { return "" }
 
+func (m *memory) ScanRecords() bucket.RecordScan { return nil }
+
 func (m *memory) Renew(_ context.Context, incarnation string, s quota.SessionID, deadline, trust quota.Micros) error {
 	unlock, err := m.lock()
 	if err != nil {
@@ -302,6 +305,8 @@ func (*local) LastLeaseLeft() quota.Micros     { return 0 }
 func (*local) PollFailure() error              { return nil }
 func (*local) SawRoundTrip(_, _ time.Duration) {}
 func (*local) SyncTime() (_, _ time.Duration)  { return 0, 0 }
+func (*local) Settled() *lease.Adoption        { return nil }
+func (*local) AddCensus(quota.Census)          {}
 func (*local) Remote() *decider.Remote         { return nil }
 func (*local) UsageDue() quota.Micros          { return math.MaxInt64 }
 func (*local) ReportUsage(*quota.SyncRequest)  {}

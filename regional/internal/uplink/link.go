@@ -188,7 +188,7 @@ func (l *link) enqueue(m received, err error) {
 // joinLast adds a push of remote charges to the push before it, so that a burst of them displaces no assignments. It
 // reports whether it has.
 func (l *link) joinLast(m *quota.SyncResponse) bool {
-	hasMore := m.Seq != 0 || m.Config != nil || len(m.Assignments)+len(m.Look) > 0
+	hasMore := m.Seq != 0 || m.SyncNow || m.Config != nil || len(m.Assignments)+len(m.Look) > 0
 	if hasMore || m.Remote.Len() == 0 || len(l.queue) == 0 {
 		return false
 	}

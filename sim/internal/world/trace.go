@@ -54,6 +54,8 @@ func (w *World) traceOp(op ledger.Op) {
 		w.note("log: %s weighs %d", op.Region, op.Weight)
 	case ledger.Adopted:
 		w.note("log: %s has adopted configuration %d", op.Region, op.Version)
+	case ledger.Scanned:
+		w.note("log: %s has found records of %d keys", op.Region, op.Used.Len())
 	}
 }
 

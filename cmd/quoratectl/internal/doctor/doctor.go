@@ -109,6 +109,7 @@ func leaderChecks(f Facts) []check {
 		return slices.ContainsFunc(nodes, func(n health.Node) bool { return n.RulesProblem == a.GetReason() })
 	})
 	all := []check{checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(nodes, regions)}
+	all = append(all, checkCaution(regions.GetCaution())...)
 	all = append(all, checkHolds(regions.GetRegions())...)
 	all = append(all, checkShadowMode(regions.GetRegions())...)
 	all = append(all, checkForeignRedis(regions.GetRegions())...)

@@ -40,6 +40,7 @@ func (a adminService) ListRegions(
 		}
 		resp.ConfigVersion = v.Ledger.Current().Version
 		resp.RulesVersion = new(v.Ledger.Current().RulesVersion)
+		resp.Caution = cautionOf(v, caller.Scope)
 		contacts := v.Term.Contacts(v.Now)
 		var holdsAwait []string
 		if books := v.Ledger.Books(); books != nil {

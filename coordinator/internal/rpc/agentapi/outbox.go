@@ -28,6 +28,7 @@ type outbox struct {
 	config        *quota.Config
 	look          []quota.Key
 	remote        quota.RemoteCharges
+	syncNow       bool
 	ready         chan struct{} // signals that something is pending
 }
 
@@ -42,6 +43,7 @@ func (o *outbox) add(m quota.SyncResponse) (dropped int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.cluster = m.Cluster
+	o.syncNow = o.syncNow || m.SyncNow
 	if m.Config != nil && (o.config == nil || m.Config.Version > o.config.Version) {
 		o.config = m.Config
 	}
@@ -87,7 +89,9 @@ func (o *outbox) take() (m quota.SyncResponse, ok bool) {
 	o.config, o.look = nil, nil
 	m.Remote = o.remote
 	o.remote = quota.RemoteCharges{}
-	return m, m.Remote.Len() > 0 || m.Config != nil || len(all) > 0 || len(m.Look) > 0 || len(m.Elsewhere) > 0
+	m.SyncNow = o.syncNow
+	o.syncNow = false
+	return m, m.SyncNow || m.Remote.Len() > 0 || m.Config != nil || len(all) > 0 || len(m.Look) > 0 || len(m.Elsewhere) > 0
 }
 
 func (o *outbox) empty() {
