@@ -11,6 +11,24 @@ var journalMutants = []Mutant{
 		}},
 		Test: Test{"coordinator/core/ledger", "TestAHiddenRuleReturnsNoSpentShares"},
 	}, {
+		Name:   "census-forgets-accounts",
+		Breaks: "A census fills the buckets of a key for which a pool has paid.",
+		Edits: []Edit{{
+			File: "coordinator/core/ledger/census.go",
+			Old:  "used = append(used, quota.FingerprintOf(k))",
+			New:  "_ = k",
+		}},
+		Test: Test{"coordinator/core/ledger", "TestAKeyWithAnAccountCountsAsUsed"},
+	}, {
+		Name:   "census-misses-expired-records",
+		Breaks: "A record expires under a share that has shrunk, so a census takes its key for unused.",
+		Edits: []Edit{{
+			File: "regional/core/lease/disruption.go",
+			Old:  "Until: until, KeepUntil: until}",
+			New:  "Until: until}",
+		}},
+		Test: Test{"regional/core/lease", "TestARecordOutlivesTheRefillOfALargerShare"},
+	}, {
 		Name:   "journal-ignores-precedence",
 		Breaks: "A key that matched several old rules gets the past of the last one.",
 		Edits: []Edit{{

@@ -37,6 +37,8 @@ const (
 
 	// StoreFailure makes an agent decide without its store.
 	StoreFailure = StoreOutage | StoreTimeout | StoreLoss
+	// LostRecords can hide from a census which keys a region has served.
+	LostRecords = StoreLoss | Removal | ForcedRemoval | Restore
 	// Disconnection can keep a region from syncing with the leader.
 	Disconnection = Partition | BadNetwork | Election | StoreFailure | AgentKill | AgentStop | Removal | Restore
 )

@@ -253,7 +253,7 @@ var (
 		Amount: "a request whose deadline has ended its wait, if its tokens came within cold_start_wait",
 	})
 	EditedWindow = add(Tolerance{
-		// A share that grows gets no tokens, and nothing refills a fixed window before its end.
+		// After LostRecords or an upgrade, no census gives a grown share its tokens, and nothing refills a fixed window.
 		Name:   "a fixed window recovers from an edit",
 		Needs:  allOf(Edit),
 		Within: anyTime, // windows are judged when the run is over

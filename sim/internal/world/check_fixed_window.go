@@ -68,8 +68,8 @@ func (t *tally) sum(k *findings.KeyReport) {
 	}
 }
 
-// checkWindows checks that the windows that began after healing were used. After an edit that takes longer, because
-// the tokens of a standing share that has shrunk may be spent.
+// checkWindows checks that the windows that began after healing were used. That takes longer after an edit for which
+// no census can be taken, because the tokens of a standing share that has shrunk may be spent.
 func (w *World) checkWindows(k int) {
 	t, limit := w.audit.keys[k], w.keys[k].limit
 	from := w.unixZero + w.measureFrom()
@@ -78,11 +78,12 @@ func (w *World) checkWindows(k int) {
 	}
 	recovered := w.unixZero + w.measureFrom() + tolerance.WindowsRecover + limit.Rate.Per
 	isEdited := w.plan.Faults.Edits > 0 || w.plan.Faults.Limits > 0 || w.hasChangedRegions()
+	lacksCensus := w.tolerances.HasHappened(tolerance.LostRecords) || w.firstVersion() < quota.CommandsVersion
 	for win, m := range t.windows {
 		if win.Start < from {
 			continue
 		}
-		if isEdited && win.Start < recovered {
+		if isEdited && lacksCensus && win.Start < recovered {
 			w.tolerances.Apply(tolerance.EditedWindow, w.keys[k].key)
 			continue
 		}

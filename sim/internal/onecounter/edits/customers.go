@@ -26,6 +26,7 @@ func (r *run) ask(keys []ratemodel.Key, region string, hits int64, next func(adm
 	asked := r.now()
 	req := enforce.Request{Domain: keys[0].Domain, Hits: uint32(hits)}
 	for _, k := range keys {
+		r.model.Ask(k)
 		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: entries(k)})
 	}
 	r.active++
@@ -115,6 +116,9 @@ func (r *run) bePatient(k ratemodel.Key) {
 	r.trace("%v is due %d", k, claim.Due)
 	if claim.Due > 0 {
 		r.Claims++
+	}
+	if claim.IsOfTwin {
+		r.TwinClaims++
 	}
 	end := r.now() + patience
 	hits := max(1, claim.Due/10)

@@ -42,11 +42,15 @@ func seriesCount() uint64 {
 
 func TestRandomSeries(t *testing.T) {
 	var o Options
-	var admissions, claims, failures, played, paid, several atomic.Int64
+	var admissions, claims, failures, played, paid, several, twins atomic.Int64
 	t.Cleanup(func() {
 		t.Logf("%d series from seed %d: %d admissions and %d patient customers were judged, and %d series failed",
 			seriesCount(), *from, admissions.Load(), claims.Load(), failures.Load())
 		t.Logf("remote charges have admitted %d requests, and %d requests made several", paid.Load(), several.Load())
+		t.Logf("%d idle customers were compared with a rule that was never edited", twins.Load())
+		if played.Load() >= 12 && *algorithm == "" && twins.Load() == 0 {
+			t.Error("the series prove nothing about idle customers")
+		}
 		if played.Load() >= 12 && *algorithm == "" && min(paid.Load(), several.Load()) == 0 {
 			t.Error("the series prove nothing about remote charges")
 		}
@@ -60,6 +64,7 @@ func TestRandomSeries(t *testing.T) {
 			played.Add(1)
 			several.Add(int64(result.SeveralCharges))
 			paid.Add(int64(result.PaidCharges))
+			twins.Add(int64(result.TwinClaims))
 			claims.Add(int64(result.Claims))
 			if result.Failure == nil {
 				return

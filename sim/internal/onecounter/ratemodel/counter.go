@@ -8,6 +8,8 @@ type counter struct {
 	lives    []life
 	network  string
 	admitted []admission
+	// asked has the time of each request.
+	asked []time.Duration
 
 	// forgiven is the last reset that surely dropped the usage.
 	forgiven rollout

@@ -6,6 +6,8 @@ import "time"
 type Claim struct {
 	// Due is what was surely left when they began.
 	Due int64
+	// IsOfTwin says that the key is due this only because it has been idle: see matchesTwin.
+	IsOfTwin bool
 
 	model   *Model
 	counter *counter
@@ -20,6 +22,10 @@ func (m *Model) Claim(k Key) Claim {
 	claim := Claim{model: m, counter: c, began: m.now(), earlier: len(c.admitted)}
 	if claim.holds() {
 		claim.Due = max(0, m.size(c)-m.usage(c))
+	}
+	if twin := c.current().Burst - m.usage(c); twin > claim.Due && m.matchesTwin(c, claim.began) {
+		claim.Due = twin
+		claim.IsOfTwin = true
 	}
 	return claim
 }
@@ -37,6 +43,9 @@ func (c Claim) Missing() int64 {
 }
 
 func (c Claim) holds() bool {
+	if c.IsOfTwin {
+		return c.model.matchesTwin(c.counter, c.began)
+	}
 	if c.began < c.counter.inEffect() {
 		return false
 	}

@@ -37,6 +37,7 @@ func TestWhatAKeyMayAndMustGet(t *testing.T) {
 	} {
 		var now time.Duration
 		m := New(func() time.Duration { return now }, 3, hourly(3600, c.algorithm), []Key{ann})
+		m.Ask(ann)
 		if err := m.Admit(ann, now, 1000); err != nil {
 			t.Fatal(err)
 		}
