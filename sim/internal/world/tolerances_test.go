@@ -138,15 +138,17 @@ func TestAnEditExcusesOnlyTheNextFixedWindows(t *testing.T) {
 		reason   string
 		minute   quota.Micros
 		admitted uint64
+		fault    tolerance.Fault
 		want     string
 	}{
-		{"a window soon after the edit", 2, 0, ""},
-		{"a later one with 90 % of what is not a share, less two tokens", 5, 79, ""},
-		{"one more denial", 5, 78, "Liveness"},
+		{"a window soon after the edit", 2, 0, 0, "Liveness"},
+		{"the same after a loss of data", 2, 0, tolerance.StoreLoss, ""},
+		{"a later one with 90 % of what is not a share, less two tokens", 5, 79, tolerance.StoreLoss, ""},
+		{"one more denial", 5, 78, tolerance.StoreLoss, "Liveness"},
 	} {
 		w := newShop(t, "unit: minute, requests_per_unit: 100, quota: {algorithm: fixed_window}", "eu", "us")
 		w.plan.Faults.Edits = quota.Second
-		w.tolerances.Happen(tolerance.Edit)
+		w.tolerances.Happen(tolerance.Edit | tt.fault)
 		at := tt.minute * 60 * quota.Second
 		window := w.audit.keys[0].in(w.keys[0].window(w.unixZero + at))
 		window.ideal.Offer(at, 100*quota.Token)
