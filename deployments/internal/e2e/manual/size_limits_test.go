@@ -66,6 +66,8 @@ var sizeLimits = []struct{ what, constant string }{
 	{"a result file of `quorate-sim sweep`", "cmd/quorate-sim.maxSweep MiB"},
 	{"edits in the history, of rules and of regions", "coordinator/core/ledger.MaxEdits"},
 	{"the journal of edits", "coordinator/core/ledger.maxJournalBytes MiB"},
+	{"keys of edited strict limits that one region has in use", "coordinator/quota.MaxScannedKeys"},
+	{"the same, for all regions and recent edits together", "coordinator/core/ledger.maxCensusKeys"},
 	{"patterns of one rate limit whose keys were reset at another time than the rest",
 		"coordinator/rules.maxGenerationExceptions"},
 	{"keys with leases", "coordinator/core/ledger.MaxAccounts"},
