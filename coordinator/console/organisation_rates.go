@@ -16,6 +16,8 @@ const maxPlans = 12
 
 // rateLimit is a rate limit that applies to a customer, or would if their requests named its plan.
 type rateLimit struct {
+	// keyName is the name that the limit has in keys.
+	keyName string
 	// keys holds the limit's keys beyond the customer's, such as the plan.
 	keys  customer
 	terms string
@@ -82,7 +84,7 @@ func (s *Server) explainRates(
 				continue
 			}
 			limit.keys = owner.extraKeys(plan.keys)
-			limit.activity, recent = takeActivity(recent, plan, l.GetLimitName())
+			limit.activity, recent = takeActivity(recent, plan, limit.keyName)
 			all = append(all, limit)
 		}
 	}
@@ -143,7 +145,7 @@ func explainedRate(set *rules.Set, l *quoratev1.ExplainedLimit) (rateLimit, bool
 	}
 	limit := limits[i]
 	period := periodOf(limit.Unit.String(), limit.Multiplier)
-	out := rateLimit{terms: formatLimit(float64(limit.RequestsPerUnit), period)}
+	out := rateLimit{terms: formatLimit(float64(limit.RequestsPerUnit), period), keyName: limit.KeyName()}
 	ruleTerms := out.terms
 	for _, t := range l.GetTemporary() {
 		if t.GetLimit() == "" || t.GetNoEffect() != "" { // a reset has no limit

@@ -54,7 +54,7 @@ func (s *Set) counterpartOf(rule *Rule) *Rule {
 func (s *Set) unnamedAlgorithms(old *Set) (problems Problems) {
 	for _, u := range s.unnamed {
 		l := &u.rule.Limits[u.index]
-		if was := old.counterpartOf(u.rule); was != nil && l.equals(was.limitNamed(l.Name)) {
+		if was := old.counterpartOf(u.rule); was != nil && l.equals(was.limitByName(l.Name)) {
 			continue
 		}
 		problems = append(problems, Problem{File: u.rule.File, Line: u.line, Message: l.algorithmAdvice()})

@@ -31,7 +31,10 @@ func TestDiff(t *testing.T) {
 			[]string{"changed d/a: m: limit 2 per minute → 3 per minute"}},
 		{"a limit gets a name, and admits everything without the coordinators", doc("- {key: a, " + limit + "}"),
 			doc("- {key: a, rate_limits: [{name: m, unit: minute, requests_per_unit: 10, quota: {on_disconnect: allow}}]}"),
-			[]string{"changed d/a: limit 10 per minute → none", "changed d/a: m: limit none → 10 per minute; on_disconnect none → allow"}},
+			[]string{
+				"changed d/a: limit 10 per minute → none; to keep its counters, add `was: \"\"` to the `quota` of the limit `m`",
+				"changed d/a: m: limit none → 10 per minute; on_disconnect none → allow",
+			}},
 		{"one limit in the place of two", doc("- {key: a, rate_limits: [{name: s, unit: second, requests_per_unit: 1}, {name: m, unit: month, requests_per_unit: 2, quota: {algorithm: fixed_window}}]}"),
 			doc("- {key: a, " + limit + "}"), []string{"changed d/a: limit none → 10 per minute", "changed d/a: m: limit 2 per month → none", "changed d/a: s: limit 1 per second → none"}},
 		{"two limits that change, and a new one", doc("- {key: a, rate_limits: [{name: s, unit: second, requests_per_unit: 1}, {name: m, unit: minute, requests_per_unit: 2}]}"),

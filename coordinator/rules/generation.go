@@ -130,7 +130,7 @@ func (s *Set) InGeneration(k quota.Key) quota.Key {
 	if err != nil || !d.Override.IsZero() {
 		return k
 	}
-	l := s.counting(d.Domain, d.Parts).limitByName(d.Limit)
+	l := s.counting(d.Domain, d.Parts).limitByKeyName(d.Limit)
 	if l == nil {
 		return k
 	}

@@ -121,7 +121,7 @@ func (r *Rule) rates(yield func(*Limit) bool) {
 // there
 // is none or r is nil.
 func (r *Rule) equivalentRate(l *Limit) *Limit {
-	candidate := r.limitByName(l.Name)
+	candidate := r.limitByKeyName(l.KeyName())
 	if candidate == nil || candidate.IsBudget() || candidate.Window != l.Window || !candidate.canHave(l.AnyWindow()) {
 		return nil
 	}

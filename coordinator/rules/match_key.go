@@ -37,7 +37,8 @@ func (s *Set) LimitOf(k quota.Key) (*Rule, *Limit) {
 		}
 	}
 	for i := range rule.Limits {
-		if l := &rule.Limits[i]; l.Name == limit && l.canHave(span.Window) && l.Window == span.Sliding && span.Override.IsZero() {
+		l := &rule.Limits[i]
+		if l.KeyName() == limit && l.canHave(span.Window) && l.Window == span.Sliding && span.Override.IsZero() {
 			if GenerationOf(k) != l.generation.of(EntriesOf(k)) {
 				break
 			}
@@ -70,7 +71,7 @@ func (s *Set) StillLimits(k quota.Key) bool {
 		}
 		n = next
 	}
-	return n != nil && n.rule != nil && slices.ContainsFunc(n.rule.Limits, func(l Limit) bool { return l.Name == limit })
+	return n != nil && n.rule.limitByKeyName(limit) != nil
 }
 
 // countedChild returns the child whose requests have this part in their keys. It returns nil if
@@ -112,7 +113,7 @@ func (r *Rule) Sample(limit int, sets ...*Set) quota.Key {
 		if !l.resetWindow.IsZero() {
 			w = l.resetWindow
 		}
-		key, named := appendName([]byte(k), l.Name, l.generation.of(string(k)))
+		key, named := appendName([]byte(k), l.KeyName(), l.generation.of(string(k)))
 		k = l.Renamed(quota.Key(appendSpan(key, Span{Window: w, Sliding: l.Window}, named)))
 	}
 	return k

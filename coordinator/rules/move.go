@@ -193,8 +193,7 @@ func (b *builder) was(f field, l *Limit) {
 		return
 	}
 	if !l.IsBudget() {
-		f.KeyProblem("`was` requires a period of a day or longer, without `shape` or `on_disconnect: hold`; remove it")
-		return
+		b.since(quota.CommandsVersion, f)
 	}
 	l.was, l.renamed = f.Text()
 }

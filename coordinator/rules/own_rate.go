@@ -34,7 +34,7 @@ func (r *Rule) ParseRate(descriptor, text string) (quota.KeyLimit, error) {
 		}
 		rates = append(rates, l.String())
 		if l.Rate.Per.Duration() == period {
-			key := quota.Key(appendLimit([]byte(descriptor), l.Name))
+			key := quota.Key(appendLimit([]byte(descriptor), l.KeyName()))
 			found = append(found, quota.KeyLimit{Key: key, Requests: int64(n), Per: l.Rate.Per})
 		}
 	}

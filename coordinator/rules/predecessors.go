@@ -26,7 +26,7 @@ func (s *Set) PredecessorsIn(old *Set) (all map[*Limit]KeyCases[Predecessor], ok
 
 // predecessors returns the cases for those keys of l that oldRule matched, which may be nil.
 func (l *Limit) predecessors(oldRule *Rule, keys KeySet) (cases KeyCases[Predecessor]) {
-	old := oldRule.limitByName(l.Name)
+	old := oldRule.limitByKeyName(l.KeyName())
 	if old == nil || old.Window != l.Window || !old.canHave(l.AnyWindow()) {
 		return KeyCases[Predecessor]{{Keys: keys}}
 	}
@@ -70,7 +70,7 @@ func (s *Set) OriginsIn(old *Set, visit func(Origin)) (complete bool) {
 		for i := range r.Limits {
 			l := &r.Limits[i]
 			o := Origin{Rule: r, Limit: l, Keys: KeyGroup(keys.pattern), Partial: keys.partial}
-			oldLimit := oldRule.limitByName(l.Name)
+			oldLimit := oldRule.limitByKeyName(l.KeyName())
 			if oldLimit == nil || oldLimit.Window != l.Window || !oldLimit.canHave(l.AnyWindow()) {
 				visit(o)
 				continue

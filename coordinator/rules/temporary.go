@@ -76,7 +76,7 @@ func (s *Set) Replaced(kl quota.KeyLimit) (*Rule, *Limit, error) {
 
 // SingleKey returns the key of r.Limits[limit] as quota.KeyLimit names it: without window, generation and reset.
 func (r *Rule) SingleKey(domain string, entries []Entry, limit int) quota.Key {
-	return quota.Key(appendLimit(appendEntries(nil, domain, entries, r.encodings), r.Limits[limit].Name))
+	return quota.Key(appendLimit(appendEntries(nil, domain, entries, r.encodings), r.Limits[limit].KeyName()))
 }
 
 // Renamed returns the key under which requests are counted after a reset.
@@ -140,7 +140,7 @@ func (s *Set) limitFor(kl quota.KeyLimit) (*Rule, int, error) {
 			return nil, 0, fmt.Errorf("%w: the rule %s now has `ignore_case`; set it again", ErrKeyLimit, quoted(rule.ID))
 		}
 	}
-	i := slices.IndexFunc(rule.Limits, func(l Limit) bool { return l.Name == d.Limit })
+	i := slices.IndexFunc(rule.Limits, func(l Limit) bool { return l.KeyName() == d.Limit })
 	switch {
 	case i < 0 && len(rule.Limits) == 0:
 		return nil, 0, fmt.Errorf("%w: the rule %s is unlimited", ErrKeyLimit, quoted(rule.ID))
@@ -269,7 +269,7 @@ func (e *Edit) KeyOfLimit(k quota.Key) quota.Key {
 	if before == nil || after == nil {
 		return k
 	}
-	replaced := before.limitNamed(id.Limit)
+	replaced := before.limitByKeyName(id.Limit)
 	if replaced == nil {
 		return k
 	}
@@ -277,18 +277,19 @@ func (e *Edit) KeyOfLimit(k quota.Key) quota.Key {
 	if successor == nil {
 		return k
 	}
-	return quota.Key(appendLimit([]byte(EntriesOf(k)), successor.Name))
+	return quota.Key(appendLimit([]byte(EntriesOf(k)), successor.KeyName()))
 }
 
 // successorOf returns the limit of the rule after that continues l, a limit of the rule before, or nil. That is the
-// budget that has its accounts, or else the limit with its name, or else the only one that can have taken its place.
+// budget that has its accounts, or else the limit with its keys or its name, or else the only one that can have taken
+// its place.
 func (e *Edit) successorOf(l *Limit, before, after *Rule) *Limit {
 	for _, budget := range after.budgetLimits() {
 		if !budget.meter && (budget.class == l.class || budget.class == e.moves.To(l.class)) {
 			return budget
 		}
 	}
-	if same := after.limitNamed(l.Name); same != nil {
+	if same := cmp.Or(after.limitByKeyName(l.KeyName()), after.limitByName(l.Name)); same != nil {
 		return same
 	}
 	removed := before.similarLimitsNotIn(after, l)
@@ -299,19 +300,11 @@ func (e *Edit) successorOf(l *Limit, before, after *Rule) *Limit {
 	return added[0]
 }
 
-func (r *Rule) limitNamed(name string) *Limit {
-	i := slices.IndexFunc(r.Limits, func(l Limit) bool { return l.Name == name })
-	if i < 0 {
-		return nil
-	}
-	return &r.Limits[i]
-}
-
 // similarLimitsNotIn returns the limits of r that count like l, and whose names the other rule lacks.
 func (r *Rule) similarLimitsNotIn(other *Rule, l *Limit) (all []*Limit) {
 	for i := range r.Limits {
 		candidate := &r.Limits[i]
-		if candidate.meter == l.meter && candidate.countsLike(l) && other.limitNamed(candidate.Name) == nil {
+		if candidate.meter == l.meter && candidate.countsLike(l) && other.limitByName(candidate.Name) == nil {
 			all = append(all, candidate)
 		}
 	}

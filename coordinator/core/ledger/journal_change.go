@@ -20,7 +20,7 @@ type limitName struct {
 	filter uint16
 }
 
-func nameOf(r *rules.Rule, l *rules.Limit) limitName { return limitName{owner: r.ID, name: l.Name} }
+func nameOf(r *rules.Rule, l *rules.Limit) limitName { return limitName{owner: r.ID, name: l.KeyName()} }
 
 func ownNameOf(entries, name string) limitName {
 	return limitName{owner: rules.Digest(entries), name: name, filter: ownFilterOf(entries)}
@@ -142,12 +142,12 @@ func ownChanges(was, next *Config) (all []*change) {
 		}
 		for i := 0; r != nil && i < len(r.Limits); i++ {
 			l := &r.Limits[i]
-			old := copyOfLimit(before[entries], l.Name)
+			old := copyOfLimit(before[entries], l.KeyName())
 			if !isLeasedRate(l) || hasOwn && equalLimits(old, &l.Limit) {
 				continue
 			}
 			all = append(all, &change{
-				limit: ownNameOf(entries, l.Name), rule: r.ID, was: old, lasts: inUseFor(&l.Limit), entries: entries,
+				limit: ownNameOf(entries, l.KeyName()), rule: r.ID, was: old, lasts: inUseFor(&l.Limit), entries: entries,
 			})
 		}
 	}
@@ -159,7 +159,7 @@ func copyOfLimit(r *rules.Rule, name string) *quota.Limit {
 	if r == nil {
 		return nil
 	}
-	i := slices.IndexFunc(r.Limits, func(l rules.Limit) bool { return l.Name == name && !l.Whole })
+	i := slices.IndexFunc(r.Limits, func(l rules.Limit) bool { return l.KeyName() == name && !l.Whole })
 	if i < 0 {
 		return nil
 	}

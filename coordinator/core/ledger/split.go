@@ -15,7 +15,7 @@ import (
 type split struct {
 	Rule     string
 	Only     string // the key, without limit and window, if it has a limit of its own
-	Name     string // of the limit, where the rule has several
+	Name     string // of the limit in its keys, where the rule has several
 	Limit    quota.Limit
 	Orphaned bool
 	Override bool    // the limit is a request's
@@ -153,7 +153,7 @@ func (t *splits) in(b *branch, k quota.Key, all counts) *split {
 	if b.split == nil {
 		next := &split{Orphaned: true}
 		if e := all[len(all)-1]; e.limit != nil {
-			next = &split{Rule: e.rule.ID, Only: e.rule.Only, Name: e.limit.Name, Limit: t.limitOf(all)}
+			next = &split{Rule: e.rule.ID, Only: e.rule.Only, Name: e.limit.KeyName(), Limit: t.limitOf(all)}
 		}
 		b.split = t.finish(k, next, all)
 	}
@@ -366,7 +366,7 @@ func (t *splits) reuse(was *split, k quota.Key, all counts) *split {
 		return nil
 	}
 	newest := all[len(all)-1]
-	sameNames := was.Rule == newest.rule.ID && was.Only == newest.rule.Only && was.Name == newest.limit.Name
+	sameNames := was.Rule == newest.rule.ID && was.Only == newest.rule.Only && was.Name == newest.limit.KeyName()
 	if !sameNames || !sameLimit(&was.Limit, &newest.limit.Limit) {
 		return nil
 	}

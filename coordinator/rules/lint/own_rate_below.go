@@ -108,7 +108,7 @@ func expandedDocuments(text string) (all []*yaml.Node) {
 
 // yamlField returns a value of a mapping, or nil.
 func yamlField(mapping *yaml.Node, name string) *yaml.Node {
-	for i := 0; i+1 < len(mapping.Content); i += 2 {
+	for i := 0; mapping != nil && i+1 < len(mapping.Content); i += 2 {
 		if mapping.Content[i].Value == name {
 			return mapping.Content[i+1]
 		}
@@ -154,7 +154,10 @@ func setRates(descriptor *yaml.Node, rates []quota.KeyLimit) {
 		limit := yamlField(descriptor, "rate_limit")
 		if several := yamlField(descriptor, "rate_limits"); several != nil {
 			id, _ := rules.DecodeKey(rate.Key) // ParseRate has encoded it
-			isNamed := func(l *yaml.Node) bool { return yamlText(l, "name") == id.Limit }
+			isNamed := func(l *yaml.Node) bool {
+				was := yamlField(yamlField(l, "quota"), "was")
+				return yamlText(l, "name") == id.Limit || was != nil && was.Value == id.Limit
+			}
 			limit = several.Content[max(0, slices.IndexFunc(several.Content, isNamed))] // a single one needs no name
 		}
 		if limit == nil {

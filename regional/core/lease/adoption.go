@@ -336,7 +336,7 @@ func (a *Adoption) before(key quota.Key) (share quota.Capacity, grown growth, co
 }
 
 // limitOf names a limit of a rule, or of a single key.
-func limitOf(of string, l *rules.Limit) string { return of + "#" + l.Name }
+func limitOf(of string, l *rules.Limit) string { return of + "#" + l.KeyName() }
 
 // maxSingle is how many keys of removed rules are followed one by one.
 const maxSingle = 1000

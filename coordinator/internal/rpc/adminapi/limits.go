@@ -130,7 +130,7 @@ func (a adminService) removeLimit(ctx context.Context, req *quoratev1.RemoveLimi
 			d, err := rules.DecodeKey(l.Key)
 			name := req.GetKey().GetLimitName()
 			switch {
-			case l.IsOwnRate(), err != nil, name != "" && name != d.Limit:
+			case l.IsOwnRate(), err != nil, name != "" && name != limitNameOf(&c, l):
 				continue
 			case isCounted && !k.has(l), !isCounted && !d.Names(req.GetKey().GetDomain(), entriesOf(req.GetKey())):
 				continue
@@ -191,7 +191,7 @@ func (k foundKey) has(l ledger.KeyLimit) bool {
 	for i := range k.rule.Limits {
 		if entries == k.forLimit(i).name() {
 			d, err := rules.DecodeKey(l.Key)
-			if err == nil && d.Limit == k.rule.Limits[i].Name {
+			if err == nil && d.Limit == k.rule.Limits[i].KeyName() {
 				return true
 			}
 		}
@@ -335,6 +335,15 @@ func (a adminService) ListLimits(ctx context.Context, req *quoratev1.ListLimitsR
 	return resp, err
 }
 
+// limitNameOf returns the name of the limit that l replaces. If there is none any more, it is the name in the key.
+func limitNameOf(c *ledger.Config, l ledger.KeyLimit) string {
+	if _, replaced, err := c.Rules().Replaced(l.KeyLimit); err == nil {
+		return replaced.Name
+	}
+	d, _ := rules.DecodeKey(l.Key) // the ledger has checked it
+	return d.Limit
+}
+
 func temporaryLimit(led *ledger.Ledger, l ledger.KeyLimit) *quoratev1.TemporaryLimit {
 	name := rpc.NameOf(l.Key)
 	m := &quoratev1.TemporaryLimit{
@@ -342,9 +351,7 @@ func temporaryLimit(led *ledger.Ledger, l ledger.KeyLimit) *quoratev1.TemporaryL
 		UntilS: max(0, l.Until), OwnRate: l.IsOwnRate(),
 		Time: l.Origin.Time, Who: l.Origin.Who, Proven: l.Origin.Proven, Reason: l.Origin.Message,
 	}
-	if d, err := rules.DecodeKey(l.Key); err == nil {
-		m.LimitName = d.Limit
-	}
+	m.LimitName = limitNameOf(led.Current(), l)
 	_, replaced, err := led.Current().Rules().Replaced(l.KeyLimit)
 	if err != nil {
 		m.NoEffect = strings.TrimPrefix(err.Error(), rules.ErrKeyLimit.Error()+": ")
