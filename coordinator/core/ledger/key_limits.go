@@ -281,9 +281,9 @@ func (l *Ledger) RulesAfter(next *rules.Set) *rules.Set {
 
 // LimitsEndedBy counts the temporary limits and own rates that are in effect, and will not be after an edit to these
 // rules. It is for quorate's own use.
-func (c *Config) LimitsEndedBy(next *rules.Set) (ended int) {
+func (c *Config) LimitsEndedBy(next *rules.Set) (temporary, ownRates int) {
 	if len(c.Limits) == 0 {
-		return 0
+		return 0, 0
 	}
 	edit := rules.NewEdit(c.Rules(), next, quota.NewestVersion)
 	for _, limit := range c.Limits {
@@ -291,9 +291,14 @@ func (c *Config) LimitsEndedBy(next *rules.Set) (ended int) {
 			continue
 		}
 		limit.Key = edit.KeyOfLimit(limit.Key)
-		if _, _, err := next.Replaced(limit.KeyLimit); err != nil {
-			ended++
+		if _, _, err := next.Replaced(limit.KeyLimit); err == nil {
+			continue
+		}
+		if limit.IsOwnRate() {
+			ownRates++
+		} else {
+			temporary++
 		}
 	}
-	return ended
+	return temporary, ownRates
 }

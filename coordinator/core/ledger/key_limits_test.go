@@ -227,7 +227,7 @@ func TestTheLimitsThatAnEditEndsAreCounted(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if have := d.Current().LimitsEndedBy(next); have != c.want {
+		if have, _ := d.Current().LimitsEndedBy(next); have != c.want {
 			t.Errorf("%s ends %d limits, want %d", c.name, have, c.want)
 		}
 	}

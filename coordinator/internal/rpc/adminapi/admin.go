@@ -181,9 +181,8 @@ func (a adminService) newRulesEdit(
 // shownRates is how many rates that begin anew the answer to an edit names.
 const shownRates = 100
 
-const endedLimitsWarning = "the new rules leave %d of the temporary limits and custom rates without effect, because " +
-	"their limit is gone, or has another name or unit. Find them with `quoratectl limits ls` and " +
-	"`quoratectl customers ls`, and set them again"
+const endedLimitsWarning = "the new rules leave %d of the temporary limits without effect, because their limit is " +
+	"gone, or has another name or unit. Find them with `quoratectl limits ls`, and set them again"
 
 // compare returns what an edit would change, and the configuration in force.
 func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.ApplyRulesResponse, ledger.Config, error) {
@@ -208,7 +207,7 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	if e.ifVersion != nil && *e.ifVersion != old.RulesVersion {
 		return nil, old, rpc.ToStatus(a.node, e.conflictWith(old))
 	}
-	if ended := old.LimitsEndedBy(e.set); ended > 0 {
+	if ended, _ := old.LimitsEndedBy(e.set); ended > 0 {
 		resp.Warnings = []string{fmt.Sprintf(endedLimitsWarning, ended)}
 	}
 	if !resp.GetChanged() {
@@ -216,7 +215,7 @@ func (a adminService) compare(ctx context.Context, e rulesEdit) (*quoratev1.Appl
 	}
 	names := next.BegunAnewAfter(old.Rules(), rulesBefore(old.RulesVersion, history))
 	resp.RatesBegunAnew = names[:min(len(names), shownRates)]
-	effect, err := a.billing.EffectOf(ctx, old.Rules(), next)
+	effect, err := a.billing.EffectOf(ctx, &old, next)
 	resp.LostKeys += effect.Lost
 	resp.ChangedKeys += effect.Changed
 	resp.Stranded = effect.Stranded

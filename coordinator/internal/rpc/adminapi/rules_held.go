@@ -26,15 +26,16 @@ type SourcedRules interface {
 // CheckStranding returns billing.ErrStrands if an edit from a directory or xDS would strand accounts, and must wait for
 // AcceptRules. It must be called on the leader.
 func (s *Service) CheckStranding(ctx context.Context, set *rules.Set) error {
-	var old, next *rules.Set
+	var old ledger.Config
+	var next *rules.Set
 	err := s.node.Read(ctx, func(v rpc.View) {
-		old = v.Ledger.Current().Rules()
+		old = *v.Ledger.Current()
 		next = v.Ledger.RulesAfter(set)
 	})
 	if err != nil {
 		return err
 	}
-	effect, err := s.billing.EffectOf(ctx, old, next)
+	effect, err := s.billing.EffectOf(ctx, &old, next)
 	if err != nil {
 		return err
 	}
