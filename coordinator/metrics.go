@@ -136,12 +136,13 @@ var (
 		"a region is not responding.")
 	descConfig      = desc("quorate_config_version", "Combined version of the rules and the share table.")
 	descRules       = desc("quorate_rules_version", "Version of the rules.")
-	descOutstanding = desc("quorate_config_outstanding_regions", "Regions that have not confirmed the newest configuration.")
+	descOutstanding = desc("quorate_config_outstanding_regions", "Regions that have not confirmed the newest "+
+		"configuration, other than drained ones.")
 	descRulesOK     = desc("quorate_rules_in_force", "1 while the rules in effect match the --rules directory or "+
 		"servers; 0 if those are invalid, unavailable or different. Alert if it is 0 for a minute, "+
 		"and see the log for the cause.")
 	descSilence = desc("quorate_region_silence_seconds", "Time since an agent of the region last reported; "+
-		"leader only. Beyond the TTL of 10 s the region serves its standing share.", "region")
+		"leader only. Beyond the TTL of 10 s the region serves its standing share. A drained region has none.", "region")
 	descAgents  = desc("quorate_region_agents", "Connected agents in the region; leader only.", "region")
 	descFlights = desc("quorate_region_assignments_in_flight", "Lease changes in flight to the region; "+
 		"leader only. If it stays high, the region's store is slow or its agents are stuck.", "region")
@@ -208,7 +209,11 @@ func (s state) Collect(ch chan<- prometheus.Metric) {
 	var keys, localFirst int
 	var worst quota.Tokens
 	var hasWorst bool
-	t.with(func(now quota.Micros, _ *ledger.Ledger) {
+	drained := map[string]bool{}
+	t.with(func(now quota.Micros, l *ledger.Ledger) {
+		for _, r := range l.Regions() {
+			drained[r.Name] = l.Drained(r) == nil
+		}
 		contacts, keys = t.planner.Contacts(now), t.planner.Keys()
 		localFirst = t.planner.LocalFirstKeys()
 		worst, hasWorst = t.headroom.Worst()
@@ -219,7 +224,9 @@ func (s state) Collect(ch chan<- prometheus.Metric) {
 		gauge(descHeadroom, float64(worst)/1e6)
 	}
 	for _, c := range contacts {
-		gauge(descSilence, c.Silence.Duration().Seconds(), c.Region)
+		if !drained[c.Region] { // its agents may stop, because it holds nothing
+			gauge(descSilence, c.Silence.Duration().Seconds(), c.Region)
+		}
 		gauge(descAgents, float64(len(c.Agents)), c.Region)
 		gauge(descWithoutRedis, one(c.StoreAway), c.Region)
 		gauge(descFlights, float64(c.Flights), c.Region)
@@ -241,7 +248,7 @@ func collectLedger(l *ledger.Ledger, gauge func(*prometheus.Desc, float64, ...st
 			sessions++
 			silent += int(one(r.Session.Silent))
 		}
-		if r.Confirmed != l.Current().Version {
+		if r.Confirmed != l.Current().Version && l.Drained(r) != nil {
 			outstanding++
 		}
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,12 +49,13 @@ func (t *tool) regionsAdd() *cobra.Command {
 			if err := t.load(); err != nil {
 				return err
 			}
-			old, err := t.weightOf(c.Context(), args[0])
+			known, err := t.regionNamed(c.Context(), args[0])
 			if err != nil {
 				return err
 			}
-			if old > 0 && !c.Flags().Changed("weight") {
-				weight = old // a script may add the region again
+			old := known.GetWeight()
+			if !c.Flags().Changed("weight") { // a script may add the region again
+				weight = cmp.Or(old, known.GetWeightBeforeDrain(), weight)
 			}
 			a, err := changeRegion(t, c, args[0], quoratev1.AdminClient.AddRegion, &quoratev1.AddRegionRequest{Name: args[0], Weight: weight, Message: message})
 			if err != nil {
@@ -67,6 +69,8 @@ func (t *tool) regionsAdd() *cobra.Command {
 			switch {
 			case a.GetChanged() && old > 0:
 				done = fmt.Sprintf("weight %d → %d", old, weight)
+			case a.GetChanged() && known != nil:
+				done = fmt.Sprintf("added again, with weight %d", weight)
 			case a.GetChanged():
 				done = "added"
 			}
@@ -75,7 +79,7 @@ func (t *tool) regionsAdd() *cobra.Command {
 	}
 	c.Flags().Int64Var(&weight, "weight", 1,
 		"relative size of the region's standing share (the part of each limit that it may use without coordination);\n"+
-			"if omitted, an existing region keeps its weight")
+			"if omitted, an existing region keeps its weight, and a drained one gets its weight back")
 	messageFlag(c, &message)
 	return c
 }
@@ -121,15 +125,15 @@ func (t *tool) regionNames(ctx context.Context) ([]string, error) {
 	return names, err
 }
 
-// weightOf returns the weight of a region, 0 if there is none or if it is drained.
-func (t *tool) weightOf(ctx context.Context, name string) (int64, error) {
+// regionNamed returns a region of the cluster, or nil if there is none.
+func (t *tool) regionNamed(ctx context.Context, name string) (*quoratev1.Region, error) {
 	a, err := ask(ctx, t, reads, quoratev1.AdminClient.ListRegions, &quoratev1.ListRegionsRequest{})
 	for _, r := range a.GetRegions() {
 		if r.GetName() == name {
-			return r.GetWeight(), err
+			return r, err
 		}
 	}
-	return 0, err
+	return nil, err
 }
 
 // otherRegions returns the hint for an unknown region. It is empty if the cluster does not answer.

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/quorate/quorate/cmd/internal/cli"
 )
 
 // awaitOutcome repeats a request until its outcome is want: "admitted", or a denial reason.
@@ -72,4 +74,12 @@ func TestDrainRecallsTheAllowancesOfBudgets(t *testing.T) {
 	s.read(new(any), "regions", "drain", "eu")
 	s.Region("eu").Cut(true)
 	s.awaitOutcome("admitted", "us", "customer=acme&hits=8000")
+}
+
+func TestADrainedRegionReturnsWithItsWeight(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	s.expectOutput("regions add eu --weight 2", cli.OK, "weight 1 → 2")
+	s.expectOutput("regions drain eu", cli.OK, "drained")
+	s.expectOutput("regions add eu", cli.OK, "added again, with weight 2")
 }

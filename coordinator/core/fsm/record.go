@@ -22,6 +22,7 @@ func fromHeader(s ledger.State) *ledgerv1.Record {
 func fromRegion(r *ledger.Region) *ledgerv1.Record {
 	m := &ledgerv1.RegionState{Name: r.Name, First: r.First, Late: r.Late, Confirmed: r.Confirmed, Offered: r.Offered, Earlier: r.Earlier}
 	m.Lingers = r.Lingers
+	m.WeightBeforeDrain = r.WeightBeforeDrain
 	if s := r.Session; s != nil {
 		m.Session = &ledgerv1.SessionState{
 			Id: uint64(s.ID), Incarnation: s.Incarnation, Lineage: s.Lineage, Silent: s.Silent,
@@ -125,6 +126,7 @@ func addRecord(s *ledger.State, rec *ledgerv1.Record, first bool) error {
 func toRegion(m *ledgerv1.RegionState) ledger.Region {
 	r := ledger.Region{Name: m.GetName(), First: m.GetFirst(), Late: m.GetLate(), Confirmed: m.GetConfirmed(), Offered: m.GetOffered(), Earlier: m.GetEarlier()}
 	r.Lingers = m.GetLingers()
+	r.WeightBeforeDrain = m.GetWeightBeforeDrain()
 	if s := m.GetSession(); s != nil {
 		r.Session = &ledger.Session{
 			ID: quota.SessionID(s.GetId()), Incarnation: s.GetIncarnation(), Lineage: s.GetLineage(), Silent: s.GetSilent(),

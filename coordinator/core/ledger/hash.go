@@ -56,7 +56,7 @@ func appendRegion(b []byte, r *Region) []byte {
 	if r.Lingers {
 		b = appendLater(b, "lingers", 1)
 	}
-	return b
+	return appendLater(b, "weight before drain", r.WeightBeforeDrain)
 }
 
 // appendConfig appends empty lists in the place of the documents and limits, which are in c.hash.

@@ -30,6 +30,8 @@ type Region struct {
 	// Lingers says that the region was removed without force, from cluster version 5 on. It is forgotten only when it
 	// has no session and no allowance, so all that it has spent is booked. It gets no new session.
 	Lingers bool
+	// WeightBeforeDrain is the weight that a drained region had, so that it can return with it. It is 0 for other regions.
+	WeightBeforeDrain int64
 }
 
 // Regions returns the registered regions, sorted by name. Read only.
@@ -69,6 +71,7 @@ func (op AddRegion) apply(l *Ledger) error {
 	}
 	l.register(op.Region, cur.RulesVersion > 0)
 	l.Region(op.Region).Lingers = false
+	l.noteWeights(op.Region, weightOf(cur.Shares, op.Region), op.Weight)
 	l.reconfigure(next)
 	l.record(Edit{Origin: op.Origin})
 	return nil
@@ -78,14 +81,25 @@ func (op DrainRegion) apply(l *Ledger) error {
 	if l.Region(op.Region) == nil {
 		return ErrUnknownRegion
 	}
-	if w := weightOf(l.current().Shares, op.Region); w == 0 {
+	weight := weightOf(l.current().Shares, op.Region)
+	if weight == 0 {
 		return nil
 	}
 	if err := l.edit(reweigh(op.Region, 0)); err != nil {
 		return err
 	}
+	l.noteWeights(op.Region, weight, 0)
 	l.record(Edit{Origin: op.Origin})
 	return nil
+}
+
+// noteWeights keeps Region.WeightBeforeDrain when the weight of a region changes.
+func (l *Ledger) noteWeights(region string, before, after int64) {
+	r := l.Region(region)
+	r.WeightBeforeDrain = 0
+	if after == 0 && remembersDrainedWeights(l.Version()) {
+		r.WeightBeforeDrain = before
+	}
 }
 
 // apply takes a region out of the share table. If it has a session, it leaves: the leader does not renew

@@ -13,6 +13,9 @@ func announcesUpgrade(v quota.ClusterVersion) bool { return v >= quota.BudgetVer
 // recordsVersions reports whether the history stores the numbers of an upgrade to this version.
 func recordsVersions(v quota.ClusterVersion) bool { return v >= quota.SettlementVersion }
 
+// remembersDrainedWeights reports whether a drained region has a WeightBeforeDrain.
+func remembersDrainedWeights(v quota.ClusterVersion) bool { return v >= quota.CommandsVersion }
+
 // hasCustomRates reports whether a customer can have a custom rate limit.
 func hasCustomRates(v quota.ClusterVersion) bool { return v >= quota.InvoiceVersion }
 

@@ -53,7 +53,7 @@ func (a adminService) ListRegions(
 				Eviction: evictions[r.Name], UncountedPpm: uncounted[r.Name], Overloads: overloads[r.Name],
 				RedisServers: split[r.Name], ForeignRedis: foreign[r.Name], NeedsScan: needsScan[r.Name],
 				ShadowAgents: shadow[r.Name], NoPersistence: noPersistence[r.Name], FencedAgents: fenced[r.Name],
-				HasOverdueHolds: slices.Contains(holdsAwait, r.Name),
+				HasOverdueHolds: slices.Contains(holdsAwait, r.Name), WeightBeforeDrain: r.WeightBeforeDrain,
 			}
 			if confirmed := v.Ledger.Config(r.Confirmed); confirmed != nil {
 				m.RulesVersion = confirmed.RulesVersion
