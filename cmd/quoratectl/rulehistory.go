@@ -117,6 +117,7 @@ func (t *tool) rollbackEdit(ctx context.Context, sources []quota.Source, target 
 	}
 	e := newRuleEdit(inForce, sources, old, set)
 	e.rebases = domain != ""
+	e.domain = domain
 	e.verbatim = true
 	if domain == "" && len(changed) > 1 {
 		e.warnings = []string{"this rolls back the domains " + show.Some(changed) + "; --domain rolls back only one"}
