@@ -156,6 +156,7 @@ func (e *entry) observeTraffic(now quota.Micros, l *ledger.Ledger, region string
 		return false
 	}
 	report := remotecharge.Report{Region: region, Usage: u, Share: a.Share(region)}
+	report.Weight, _ = a.Limit().WeightOf(region, l.Current().Shares)
 	report.LargestBucket = report.Share.Burst
 	if u.Largest > report.Share.Burst {
 		report.LargestBucket = largestBucket(l, a)

@@ -92,6 +92,7 @@ type regionLoad struct {
 	requestAt quota.Micros
 	tokens    float64      // decays with each report
 	share     quota.Tokens // the burst of its standing share
+	weight    int64
 	beyond    backlog      // demand beyond the rate of its standing share
 	// rationedUntil is how long it counts as wanting more than its fair share.
 	rationedUntil quota.Micros
@@ -149,6 +150,8 @@ type Report struct {
 	// leases.
 	Share         quota.Capacity
 	LargestBucket quota.Tokens
+	// Weight is the region's weight for this limit.
+	Weight int64
 }
 
 // Observe takes a report.
@@ -227,6 +230,7 @@ func (t *Traffic) noteLoad(now quota.Micros, r Report, tokens float64) (part flo
 	own.requestAt = now
 	own.tokens += tokens
 	own.share = r.Share.Burst
+	own.weight = r.Weight
 	own.beyond.add(now, tokens, perSecond(r.Share.Rate), 2*farOver.requests*t.cost.value())
 
 	var total float64
@@ -316,8 +320,26 @@ func (t *Traffic) suitsLeases(now quota.Micros) bool {
 	return requestsEach >= roomyRequests
 }
 
+// isOverloaded reports whether the key needs the fairness of leases. A little over the limit, remote charges are fair
+// enough among regions of equal weight. They also waste no refill, whereas a quiet region's small lease denies its
+// requests whenever a few come together.
 func (t *Traffic) isOverloaded(now quota.Micros) bool {
-	return t.farOver.isOn(now) || t.steadilyOver.isOn(now)
+	return t.farOver.isOn(now) || t.steadilyOver.isOn(now) && t.haveUnequalWeights(now)
+}
+
+// haveUnequalWeights reports whether the regions that use the key differ in weight.
+func (t *Traffic) haveUnequalWeights(now quota.Micros) bool {
+	var first *regionLoad
+	for i := range t.regions {
+		switch load := &t.regions[i]; {
+		case now-load.requestAt >= t.idleAfter:
+		case first == nil:
+			first = load
+		case load.weight != first.weight:
+			return true
+		}
+	}
+	return false
 }
 
 // holds reports whether the region's standing share holds a request, apart from the rounding of an average cost.

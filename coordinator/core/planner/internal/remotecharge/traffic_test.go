@@ -17,6 +17,8 @@ type client struct {
 	cost  quota.Tokens
 	level quota.Tokens // of one central bucket, which decides the requests
 	hasty bool
+	// weights are those of the regions. A missing one is 0, which is as good as any equal weight.
+	weights map[string]int64
 }
 
 func newClient(limit, cost uint64) *client {
@@ -46,7 +48,10 @@ func (c *client) send(requests int, perSecond quota.Micros, regions ...string) {
 		if !c.hasty {
 			c.Charged(c.now, true)
 		}
-		c.Observe(c.now, Report{Region: regions[i%len(regions)], Usage: u, Share: c.share, LargestBucket: c.share.Burst})
+		region := regions[i%len(regions)]
+		c.Observe(c.now, Report{
+			Region: region, Usage: u, Share: c.share, LargestBucket: c.share.Burst, Weight: c.weights[region],
+		})
 	}
 }
 
@@ -113,20 +118,23 @@ func TestASharedKeyReturnsToLeases(t *testing.T) {
 }
 
 // Remote charges are first come, first served, so only leases give a region its fair share.
-func TestALimitThatIsSteadilyExceededIsDividedByLeases(t *testing.T) {
+func TestALimitThatIsSteadilyExceededIsDividedByUnequalWeights(t *testing.T) {
 	regions := []string{"af", "ap", "au", "br", "ca", "eu", "sa", "us"}
 	for _, tt := range []struct {
-		reason    string
-		limit     uint64
-		perSecond quota.Micros
-		want      Mode
+		reason     string
+		limit      uint64
+		perSecond  quota.Micros
+		weightOfUS int64
+		want       Mode
 	}{
-		{"at the limit", 40, 40, Shares},
-		{"a quarter over it", 40, 50, Leases},
-		{"half over it", 40, 60, Leases},
-		{"half over a slow limit", 10, 15, Shares},
+		{"at the limit", 40, 40, 3, Shares},
+		{"a quarter over it", 40, 50, 3, Leases},
+		{"half over it", 40, 60, 3, Leases},
+		{"half over it, with equal weights", 40, 60, 0, Shares},
+		{"half over a slow limit", 10, 15, 3, Shares},
 	} {
 		c := newClient(tt.limit, 1)
+		c.weights = map[string]int64{"us": tt.weightOfUS}
 		c.send(int(20*tt.perSecond), tt.perSecond, regions...)
 		c.wantMode(t, tt.reason, tt.want)
 		if advice, _ := c.Advice(c.now, "ap", 0); advice == quota.AdviseDeny {
