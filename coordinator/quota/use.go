@@ -19,6 +19,15 @@ type UseReport struct {
 	// Since is when the oldest use was, on that clock.
 	Since Micros
 	Keys  []KeyUse
+	// Watched are the keys whose buckets the agent has lowered for the use of other regions. It asks for their refunds.
+	Watched []KeyWatch
+}
+
+// KeyWatch asks whether a key has had refunds.
+type KeyWatch struct {
+	Fingerprint uint64
+	// FullAt is the earliest time at which the leader's bucket can be full without a refund, on the leader's clock.
+	FullAt Micros
 }
 
 // KeyUse is what an agent has admitted of one key.
@@ -43,6 +52,14 @@ type UseAnswer struct {
 	Forgotten int
 	// Behind has the keys of the report of which other regions have used more than this one knows.
 	Behind []KeyBehind
+	// Refunded has the watched keys whose buckets are full earlier than the agent expects.
+	Refunded []KeyRefund
+}
+
+// KeyRefund says when the leader's bucket of a watched key is full, without the use in the same report.
+type KeyRefund struct {
+	Index  int // in UseReport.Watched
+	FullAt Micros
 }
 
 // UseSecret keeps clients from choosing a value that has the fingerprint of somebody else.

@@ -88,7 +88,8 @@ type Ask struct {
 
 // Charge is what was admitted for a key while the store was away.
 type Charge struct {
-	Key      quota.Key
+	Key quota.Key
+	// Tokens can be below 0 only with a Ceiling, which then bounds what the bucket gets back.
 	Tokens   quota.Tokens
 	Standing Standing
 	// Ceiling lowers a token bucket further, if it is not zero.

@@ -27,8 +27,11 @@ var (
 			Key: "api|user=1", Session: 3, Epoch: 4, Surrendered: 11, InUse: 12, NextFree: 13 * time.Second,
 		}},
 		Census: 1 << 63, Scan: &quota.ScanResult{ID: 20, Used: "aaaabbbb", Since: 21, Problem: "no SCAN"},
-		Age:       time.Hour,
-		Use:       &quota.UseReport{Term: 2, Since: -3, Keys: []quota.KeyUse{{Fingerprint: 1 << 63, Used: -4, Full: 5}}},
+		Age: time.Hour,
+		Use: &quota.UseReport{
+			Term: 2, Since: -3, Keys: []quota.KeyUse{{Fingerprint: 1 << 63, Used: -4, Full: 5}},
+			Watched: []quota.KeyWatch{{Fingerprint: 6, FullAt: 7}},
+		},
 		Uncounted: 17, ShadowMode: true,
 		Obstacle: "it lacks a right",
 		Eviction: "allkeys-lru", Overload: "redis", Agents: 3, Newcomer: true, BlockSums: []uint64{0, 1 << 63},
@@ -72,6 +75,7 @@ var (
 		Use: &quota.UseAnswer{
 			Term: 2, Now: 3, Secret: quota.UseSecret{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16},
 			Counted: true, Forgotten: 4, Behind: []quota.KeyBehind{{Index: 5, Full: 6}},
+			Refunded: []quota.KeyRefund{{Index: 7, FullAt: 8}},
 		},
 		Asleep:  &quota.Asleep{Session: 3, Epoch: 5, Keys: []quota.Key{"api|user=2"}, More: true, Agents: 3, Joins: true},
 		Refusal: &quota.Refusal{Code: quota.RefusedSecondStore, Message: "two stores"},

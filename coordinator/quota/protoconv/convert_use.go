@@ -26,6 +26,10 @@ func fromUseReport(r *quota.UseReport) *quoratev1.UseReport {
 		m.UsedUs[i] = int64(k.Used)
 		m.FullUs[i] = int64(k.Full)
 	}
+	for _, w := range r.Watched {
+		m.Watched = append(m.Watched, w.Fingerprint)
+		m.WatchedFullAtUs = append(m.WatchedFullAtUs, int64(w.FullAt))
+	}
 	return m
 }
 
@@ -34,7 +38,7 @@ func toUseReport(m *quoratev1.UseReport) (*quota.UseReport, error) {
 		return nil, nil //nolint:nilnil // most syncs have none
 	}
 	n := len(m.GetFingerprints())
-	if len(m.GetUsedUs()) != n || len(m.GetFullUs()) != n {
+	if len(m.GetUsedUs()) != n || len(m.GetFullUs()) != n || len(m.GetWatched()) != len(m.GetWatchedFullAtUs()) {
 		return nil, malformed("use", "its lists differ in length")
 	}
 	r := &quota.UseReport{Term: m.GetTerm(), Since: toUseTime(m.GetSinceUs()), Keys: make([]quota.KeyUse, n)}
@@ -42,6 +46,9 @@ func toUseReport(m *quoratev1.UseReport) (*quota.UseReport, error) {
 		r.Keys[i] = quota.KeyUse{
 			Fingerprint: fingerprint, Used: toUseTime(m.GetUsedUs()[i]), Full: toUseTime(m.GetFullUs()[i]),
 		}
+	}
+	for i, fingerprint := range m.GetWatched() {
+		r.Watched = append(r.Watched, quota.KeyWatch{Fingerprint: fingerprint, FullAt: toUseTime(m.GetWatchedFullAtUs()[i])})
 	}
 	return r, nil
 }
@@ -56,6 +63,10 @@ func fromUseAnswer(a *quota.UseAnswer) *quoratev1.UseAnswer {
 		m.Indexes = append(m.Indexes, fromCount(int64(b.Index)))
 		m.FullUs = append(m.FullUs, int64(b.Full))
 	}
+	for _, r := range a.Refunded {
+		m.Refunded = append(m.Refunded, fromCount(int64(r.Index)))
+		m.RefundedFullAtUs = append(m.RefundedFullAtUs, int64(r.FullAt))
+	}
 	return m
 }
 
@@ -65,7 +76,7 @@ func toUseAnswer(m *quoratev1.UseAnswer) (*quota.UseAnswer, error) {
 		return nil, nil //nolint:nilnil // older clusters send none
 	case len(m.GetSecret()) != len(quota.UseSecret{}):
 		return nil, malformed("use.secret", "%d bytes, not %d", len(m.GetSecret()), len(quota.UseSecret{}))
-	case len(m.GetIndexes()) != len(m.GetFullUs()):
+	case len(m.GetIndexes()) != len(m.GetFullUs()), len(m.GetRefunded()) != len(m.GetRefundedFullAtUs()):
 		return nil, malformed("use", "its lists differ in length")
 	}
 	a := &quota.UseAnswer{Term: m.GetTerm(), Now: toUseTime(m.GetNowUs()), Secret: quota.UseSecret(m.GetSecret())}
@@ -73,6 +84,10 @@ func toUseAnswer(m *quoratev1.UseAnswer) (*quota.UseAnswer, error) {
 	a.Forgotten = toCount(m.GetForgotten())
 	for i, index := range m.GetIndexes() {
 		a.Behind = append(a.Behind, quota.KeyBehind{Index: toCount(index), Full: toUseTime(m.GetFullUs()[i])})
+	}
+	for i, index := range m.GetRefunded() {
+		refund := quota.KeyRefund{Index: toCount(index), FullAt: toUseTime(m.GetRefundedFullAtUs()[i])}
+		a.Refunded = append(a.Refunded, refund)
 	}
 	return a, nil
 }

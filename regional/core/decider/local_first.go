@@ -15,7 +15,7 @@ import (
 // Under a local-first rate limit, each region has a bucket with the whole limit, and decides without coordination. This
 // file reconciles the regions afterwards: agents report their usage with each sync, and the leader's answer lowers
 // their buckets. If two regions each admit 30 of a burst of 100, a bucket falls from 70 to about 40 once the answer to
-// its report includes the other region's usage.
+// its report includes the other region's usage. If the other region then refunds its 30, the bucket gets them back.
 //
 // UseDue, ReportUse and HearUse are for the sync loop, and only one goroutine may call them.
 
@@ -65,7 +65,8 @@ func (e *Enforcer) ReportUse(now time.Duration, req *quota.SyncRequest) {
 // sent is the region's state when that sync was sent. Each cap applies as of then, so a delayed answer does not take
 // away the refill since.
 //
-// An error needs no retry, because the next answer about a key includes the same usage.
+// An error gets no retry. The next answer about a key includes the same usage, and a lost refund only waits for the
+// refill.
 func (e *Enforcer) HearUse(ctx context.Context, now time.Duration, a *quota.UseAnswer, sent bucket.State) error {
 	ceilings := e.reporter.Receive(now, a)
 	adoption := e.Adoption()
@@ -80,7 +81,7 @@ func (e *Enforcer) HearUse(ctx context.Context, now time.Duration, a *quota.UseA
 		}
 		ceiling := bucket.Ceiling{Level: c.Level, At: sent.Now}
 		standing := adoption.Standing(c.Key, l, sent.Now)
-		charges = append(charges, bucket.Charge{Key: c.Key, Standing: standing, Ceiling: ceiling})
+		charges = append(charges, bucket.Charge{Key: c.Key, Tokens: -c.Refund, Standing: standing, Ceiling: ceiling})
 	}
 	for batch := range slices.Chunk(charges, chargeBatch) {
 		if err := e.cfg.Store.Charge(ctx, sent.Incarnation, batch); err != nil {

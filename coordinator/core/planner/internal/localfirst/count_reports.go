@@ -60,6 +60,7 @@ func New(maxKeys int) *Buckets {
 func (c *Buckets) Count(now quota.Micros, from string, r *quota.UseReport) quota.UseAnswer {
 	by := c.regionID(from)
 	answer := quota.UseAnswer{Counted: now-r.Since <= quota.MaxUseAge}
+	answer.Refunded = c.refunded(now, r.Watched)
 	evictedBefore := c.table.evicted
 	for i, use := range r.Keys {
 		if i%prefetchBatch == 0 {
@@ -76,6 +77,22 @@ func (c *Buckets) Count(now quota.Micros, from string, r *quota.UseReport) quota
 	}
 	answer.Forgotten = c.table.evicted - evictedBefore
 	return answer
+}
+
+// refunded returns the watched keys whose buckets are full earlier than their agent expects. Usage only delays that
+// time, so they have had refunds, or were evicted. The margin covers the delay of the answer from which the agent has
+// computed its time.
+func (c *Buckets) refunded(now quota.Micros, watched []quota.KeyWatch) (all []quota.KeyRefund) {
+	for i, w := range watched {
+		fullAt := now
+		if b := c.table.find(now, w.Fingerprint); b != nil {
+			fullAt = b.fullAt
+		}
+		if fullAt < w.FullAt-quota.MaxUseAge {
+			all = append(all, quota.KeyRefund{Index: i, FullAt: fullAt})
+		}
+	}
+	return all
 }
 
 // bucketFor returns the bucket to apply use to, or nil to ignore it. A refund is applied however late it arrives, but

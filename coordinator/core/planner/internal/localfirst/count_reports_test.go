@@ -3,6 +3,7 @@ package localfirst
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"unsafe"
 
@@ -49,6 +50,27 @@ func TestWhatARegionHears(t *testing.T) {
 		}
 		if have != c.want*second {
 			t.Errorf("%s: have %v, want %d s", reason, have.Duration(), c.want)
+		}
+	}
+}
+
+func TestOnlyARefundAnswersAWatch(t *testing.T) {
+	for reason, tc := range map[string]struct {
+		used quota.Micros
+		want []quota.KeyRefund
+	}{
+		"more usage":    {10 * second, nil},
+		"a tiny refund": {-second, nil},
+		"a refund":      {-40 * second, []quota.KeyRefund{{FullAt: 27 * second}}},
+		"all of it":     {-66 * second, []quota.KeyRefund{{FullAt: 3 * second}}},
+	} {
+		c := New(1000)
+		reportKey(c, second, "us", quota.KeyUse{Used: 60 * second, Full: 60 * second})
+		reportKey(c, second, "eu", quota.KeyUse{Used: 6 * second, Full: 6 * second})
+		reportKey(c, 2*second, "us", quota.KeyUse{Used: tc.used})
+		report := &quota.UseReport{Since: 3 * second, Watched: []quota.KeyWatch{{FullAt: 67 * second}}}
+		if have := c.Count(3*second, "eu", report).Refunded; !slices.Equal(have, tc.want) {
+			t.Errorf("%s: have %v, want %v", reason, have, tc.want)
 		}
 	}
 }

@@ -31,6 +31,9 @@ type Reporter struct {
 	receivedAt time.Duration
 	// sent is the usage in the last report, kept because the answer refers to keys by their index.
 	sent []Use
+	// sentKeys is the same as the leader has got it.
+	sentKeys []quota.KeyUse
+	watches  watches
 	// older and newer are the counter's counts, less excused, at the beginnings of the last two spans.
 	older, newer counts
 	// excused is how many uncounted requests were lost through elections, and uncountedThen how many others there were
@@ -50,6 +53,19 @@ type Ceiling struct {
 	Key   quota.Key
 	Limit quota.Capacity
 	Level quota.Tokens
+	// Refund is what the bucket gets back before it is capped: see watches.go.
+	Refund quota.Tokens
+}
+
+// ceilingOf returns the ceiling of a bucket that needs some time to be full.
+func ceilingOf(k quota.Key, limit quota.Capacity, untilFull quota.Micros) Ceiling {
+	return Ceiling{Key: k, Limit: limit, Level: limit.Burst - refilledIn(limit, untilFull)}
+}
+
+// refilledIn returns what a limit refills in some time, without regard to its burst.
+func refilledIn(limit quota.Capacity, d quota.Micros) quota.Tokens {
+	tokens, _ := quota.Capacity{Rate: limit.Rate, Burst: quota.MaxTokens}.Refill(0, d)
+	return tokens
 }
 
 // Due returns how long the next report may wait. ok is false if there is nothing to report.
@@ -67,15 +83,19 @@ func (r *Reporter) Report(now time.Duration) *quota.UseReport {
 	r.Counter.uncounted.Add(requestsOf(r.sent)) // no answer has come
 	all, since := r.Counter.take(now)
 	r.sent = nil
+	r.sentKeys = nil
+	var watched []quota.KeyWatch
 	if r.leader != nil {
 		r.sent = mostUsed(all, maxReported)
+		watched = r.watches.ask(now, r.leader.Now+quota.MicrosOf(now-r.receivedAt))
 	}
 	r.Counter.uncounted.Add(requestsOf(all[len(r.sent):]))
-	if len(r.sent) == 0 {
+	if len(r.sent) == 0 && len(watched) == 0 {
 		return nil
 	}
 	// Convert to the leader's clock. The last answer's transit time makes the usage seem older, never newer.
 	report := &quota.UseReport{Term: r.leader.Term, Since: r.leader.Now + quota.MicrosOf(since-r.receivedAt)}
+	report.Watched = watched
 	report.Keys = make([]quota.KeyUse, len(r.sent))
 	for i := range r.sent {
 		u := &r.sent[i]
@@ -85,6 +105,7 @@ func (r *Reporter) Report(now time.Duration) *quota.UseReport {
 			Full:        quota.MicrosOf(max(0, u.FullAt-now)),
 		}
 	}
+	r.sentKeys = report.Keys
 	return report
 }
 
@@ -109,12 +130,16 @@ func (u *Use) refillTime() quota.Micros {
 	return t
 }
 
-// Receive processes the answer to the last report, and returns caps for the keys that other regions have used too.
+// Receive processes the answer to the last report, and returns caps for the keys that other regions have used too, or
+// have refunded.
 func (r *Reporter) Receive(now time.Duration, a *quota.UseAnswer) (ceilings []Ceiling) {
 	sent := r.sent
+	sentKeys := r.sentKeys
 	r.sent = nil
+	r.sentKeys = nil
 	if r.leader == nil || r.leader.Term != a.Term {
 		r.excuseUntil = now + electionTail
+		r.watches = watches{} // a new leader knows nothing of their usage
 	}
 	r.leader = &quota.UseAnswer{Term: a.Term, Now: a.Now, Secret: a.Secret}
 	r.receivedAt = now
@@ -128,13 +153,17 @@ func (r *Reporter) Receive(now time.Duration, a *quota.UseAnswer) (ceilings []Ce
 	r.Counter.uncounted.Add(lost)
 	r.excuseElection(now)
 
+	ceilings = r.watches.receive(a, sentKeys)
 	for _, b := range a.Behind {
 		if b.Index >= len(sent) {
 			continue
 		}
 		u := &sent[b.Index]
-		lacks, _ := quota.Capacity{Rate: u.Limit.Rate, Burst: quota.MaxTokens}.Refill(0, b.Full)
-		ceilings = append(ceilings, Ceiling{Key: u.Key, Limit: u.Limit, Level: u.Limit.Burst - lacks})
+		ceilings = append(ceilings, ceilingOf(u.Key, u.Limit, b.Full))
+		r.watches.noteLowered(watch{
+			fingerprint: sentKeys[b.Index].Fingerprint, key: u.Key, limit: u.Limit,
+			taken: b.Full - sentKeys[b.Index].Full, fullAt: a.Now + b.Full + quota.MaxUseAge, loweredAt: now,
+		})
 	}
 	return ceilings
 }
