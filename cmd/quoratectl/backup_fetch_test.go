@@ -4,6 +4,7 @@ import (
 	"io"
 	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -47,6 +48,7 @@ func fetchFrom(t *testing.T, s partsServer, timeout time.Duration) (*fetched, er
 	defer server.Stop()
 	ctl := &tool{Endpoints: []string{l.Addr().String()}, Timeout: timeout, creds: insecure.NewCredentials()}
 	ctl.names = dns.System()
+	ctl.acceptsLeader = new(atomic.Bool)
 	return ctl.fetchBackup(t.Context(), io.Discard)
 }
 
