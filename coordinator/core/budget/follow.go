@@ -21,8 +21,8 @@ func (b *Books) Follow(cfg Config) {
 	defer b.endCommand(byOperation)
 	was := b.cfg
 	edited := cfg.Version != was.Version && (cfg.RulesVersion != was.RulesVersion || b.upgradeIsEdit(cfg.Cluster))
-	if edited {
-		b.rollOverAllDue() // periods that have ended keep the limit that they had, and the last edit is finished
+	if edited || b.upgradeChangesEnds(cfg.Cluster) {
+		b.rollOverAllDue() // periods that have ended keep the terms that they had, and the last edit is finished
 	}
 	b.cfg = cfg
 	b.renames.cache = renameCache{}

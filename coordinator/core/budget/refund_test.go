@@ -232,6 +232,24 @@ func TestARefundWaitsForTheChargeOfAnIsolatedAgent(t *testing.T) {
 	}
 }
 
+// Readers see a period as closed before its shard has rolled over.
+func TestTheUpgradeLeavesTheRefundsOfAnEndedPeriodAlone(t *testing.T) {
+	const ann = quota.Key("shop|user=ann")
+	w := lateWorld{newWorldAt(t, quota.SettlementVersion, 1, limit(1000, "month", "algorithm: fixed_window"), "eu")}
+	w.pass(2 * quota.Second)
+	w.hand((&usage.Check{Key: ann, Made: began + w.now}).Entry(tokens(-370)))
+	w.tamper = func(p *Command) { p.Turn = 0 }
+	w.live(25)
+	before := w.books.Usage(ann).Customer.Closed
+	if len(before) != 1 || before[0].Unplaced != tokens(370) {
+		t.Fatalf("have the closed periods %+v", before)
+	}
+	w.upgradeTo(quota.CommandsVersion)
+	if after := w.books.Usage(ann).Customer.Closed; !slices.Equal(after, before) {
+		t.Errorf("the closed periods have become %+v", after)
+	}
+}
+
 func TestWhenARefundExpiresInOlderLogs(t *testing.T) {
 	const ann = quota.Key("shop|user=ann")
 	for name, tc := range map[string]struct {

@@ -159,6 +159,12 @@ func (b *Books) upgradeIsEdit(to quota.ClusterVersion) bool {
 	return reaches(quota.StrictVersion) && b.Len() > 0 || reaches(quota.SettlementVersion) && b.hasDatesToShare()
 }
 
+// upgradeChangesEnds reports whether the step to a version changes what a period states at its end. From version 17 on,
+// refunds expire later.
+func (b *Books) upgradeChangesEnds(to quota.ClusterVersion) bool {
+	return b.cfg.Cluster < quota.CommandsVersion && quota.CommandsVersion <= to
+}
+
 // keepsVersion reports whether the cluster version is the same as in the previous configuration.
 func (b *Books) keepsVersion(was Config) bool { return was.Cluster == b.cfg.Cluster }
 
