@@ -100,7 +100,7 @@ func (a *Adoption) traceSingle(entries string, hasOwn bool, before disruptions) 
 	}
 	for i := range r.Limits {
 		l := &r.Limits[i]
-		sameName := slices.IndexFunc(was.Limits, func(old rules.Limit) bool { return old.Name == l.Name })
+		sameName := slices.IndexFunc(was.Limits, func(old rules.Limit) bool { return old.KeyName() == l.KeyName() })
 		if sameName >= 0 {
 			old := &was.Limits[sameName]
 			a.disrupt(owner, l, a.disruptionFrom(old, l).join(before[limitOf(digest, old)]))
