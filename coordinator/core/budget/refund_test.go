@@ -239,7 +239,9 @@ func TestTheUpgradeLeavesTheRefundsOfAnEndedPeriodAlone(t *testing.T) {
 	w.pass(2 * quota.Second)
 	w.hand((&usage.Check{Key: ann, Made: began + w.now}).Entry(tokens(-370)))
 	w.tamper = func(p *Command) { p.Turn = 0 }
-	w.live(25)
+	w.live(19)
+	w.skip(day) // past the end of the month
+	w.books.absences = nil
 	before := w.books.Usage(ann).Customer.Closed
 	if len(before) != 1 || before[0].Unplaced != tokens(370) {
 		t.Fatalf("have the closed periods %+v", before)
