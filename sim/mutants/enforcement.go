@@ -30,8 +30,8 @@ var localFirstMutants = []Mutant{{
 	Breaks: "The leader's answer empties a region's bucket at most, so no excess is repaid.",
 	Edits: []Edit{{
 		File: "regional/core/decider/internal/uses/reporter.go",
-		Old:  "Level: u.Limit.Burst - lacks",
-		New:  "Level: max(0, u.Limit.Burst-lacks)",
+		Old:  "Level: limit.Burst - refilledIn(limit, untilFull)",
+		New:  "Level: max(0, limit.Burst-refilledIn(limit, untilFull))",
 	}},
 }, {
 	Name:   "repaid-debt-returns",
