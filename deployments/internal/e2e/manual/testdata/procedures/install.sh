@@ -4,7 +4,7 @@ export QUORATE_ENDPOINTS=c1.example.com:7600,c2.example.com:7600,c3.example.com:
 export QUORATE_TLS_CA=cluster/operator/ca.crt
 use_certificate cluster/operator/operator-admin
 if [[ $first_page = upgrade ]]; then # the cluster is as the previous release leaves it
-  for config in cluster/c?.example.com/coordinator.yaml; do echo 'cluster_version: 15' >>$config; done
+  for config in cluster/c?.example.com/coordinator.yaml; do echo 'cluster_version: 16' >>$config; done
 fi
 
 #@ ### 3. Start the coordinators
