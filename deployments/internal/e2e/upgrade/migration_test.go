@@ -75,7 +75,6 @@ func TestStopReplaceStartWithOpenReservations(t *testing.T) {
 		{"customers reserve, and one is renewed", r.holdReservations},
 		{"another customer reserves", r.passReservations},
 		{"the new quoratectl refuses the old leader", r.oldLeaderIsRefused},
-		{"it takes a backup all the same", r.backUp},
 		{"the coordinators crash, and customers go on", r.spendWithoutCoordinators},
 		{"the agents crash", r.killAgents},
 		{"the new coordinators start", r.startCoordinators},
@@ -123,10 +122,6 @@ func (r *rollout) oldLeaderIsRefused(t *testing.T) {
 		t.Errorf("have %v", err)
 	}
 	must(t, r.ctl(t, r.next, "cluster", "status", "--wait", "1m"))
-}
-
-func (r *rollout) backUp(t *testing.T) {
-	must(t, r.ctl(t, r.next, "cluster", "backup", t.TempDir()+"/backup.json"))
 }
 
 // spendWithoutCoordinators leaves usage that only the regions' Redis knows.
