@@ -55,6 +55,47 @@ groups:
         annotations:
           summary: "Customers in healthy regions are being denied below their limits, {{ $value | humanize }} times a second, because a region that is unreachable or without Redis holds the quota. `quoratectl doctor` names it, and says what to do."
           runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoratehealthyregionsdeny
+      # An attack adds denials, but leaves the admitted requests as they were. So this also needs those to have halved:
+      # the rule's own, or for a new rule those of the whole cluster. It compares with the hour before, and then ends.
+      - alert: QuorateRuleDeniesMost
+        expr: |
+          sum by (rule) (rate(quorate_decisions_total{decision="over",reason!="blocked"}[5m])) > 0.1
+          and sum by (rule) (rate(quorate_decisions_total{decision="over",reason!="blocked"}[5m]))
+            > sum by (rule) (rate(quorate_decisions_total[5m])) / 2
+          unless (
+            sum by (rule) (rate(quorate_decisions_total{decision!="over"}[5m]))
+              >= sum by (rule) (rate(quorate_decisions_total{decision!="over"}[30m] offset 30m)) / 2
+          )
+          unless (
+            sum by (rule) (rate(quorate_decisions_total[5m]))
+            unless sum by (rule) (rate(quorate_decisions_total{decision!="over"}[30m] offset 30m)) > 0
+            unless on () sum(rate(quorate_requests_total{result="ok"}[5m]))
+              < sum(rate(quorate_requests_total{result="ok"}[30m] offset 30m)) / 2
+          )
+          unless on () min(quorate_shadow_mode) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The rule {{ $labels.rule }} suddenly denies most of its requests, {{ $value | humanize }} a second, and fewer than half as many are admitted as before. If a rule edit is the cause, run `quoratectl rules rollback`. `quoratectl shadow on` stops all denials of a domain."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quorateruledeniesmost
+      # Descriptors that never had a rule take nothing from one. So this needs a rule to have lost its requests, while
+      # at least half as many more descriptors of its domain match none. It too compares with the hour before.
+      - alert: QuorateRuleStoppedMatching
+        expr: |
+          label_replace(
+            sum by (rule) (rate(quorate_decisions_total{rule!="none"}[30m] offset 30m)) > 0.1
+            unless sum by (rule) (rate(quorate_decisions_total[5m]))
+              > sum by (rule) (rate(quorate_decisions_total[30m] offset 30m)) / 10,
+            "domain", "$1", "rule", "([^/#]*).*"
+          ) < on (domain) group_left () 2 * (
+            sum by (domain) (rate(quorate_unmatched_descriptors_total[5m]))
+            - sum by (domain) (rate(quorate_unmatched_descriptors_total[30m] offset 30m))
+          )
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The rule {{ $labels.rule }} had {{ $value | humanize }} requests a second, and now has almost none, while more descriptors of its domain match no rule. Unless you have removed it, a misspelt key has switched the limit off."
+          runbook_url: https://github.com/quorate/quorate/blob/main/coordinator/runbook.md#quoraterulestoppedmatching
       - alert: QuorateAgentCutOff
         expr: quorate_session_connected == 0 unless on (job, instance) quorate_store_breaker_open == 1
         for: 1m

@@ -152,6 +152,10 @@ func TestPromtoolAlertsFire(t *testing.T) {
 			file += fmt.Sprintf("    exp_samples: [{labels: '{alertname=%q}', value: 1}]\n", tt.alert)
 		}
 	}
+	for _, s := range trafficStories {
+		delete(missing, s.alert)
+		file += s.promtoolTest()
+	}
 	for name := range missing {
 		t.Errorf("%s has no test", name)
 	}
