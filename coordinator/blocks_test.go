@@ -49,6 +49,12 @@ func testBlocksOutliveTheirLeaderAndTheirCluster(t *testing.T) {
 		_, err := quoratev1.NewBlocksClient(dial(t, old.leader())).AddBlocks(t.Context(), blocksOfUsers(1500))
 		return err == nil
 	})
+	var switched *quoratev1.SetShadowResponse
+	eventually(t, "turn shadow mode on", func() bool {
+		q := &quoratev1.SetShadowRequest{Domain: "api", On: true, ForS: 3600, Reason: "incident"}
+		switched, _ = quoratev1.NewShadowClient(dial(t, old.leader())).SetShadow(t.Context(), q)
+		return switched != nil
+	})
 	want := old.blocks()
 	if b := want.GetBlocks(); len(b) != 1500 || b[0].GetReason() != "fraud" || b[0].GetUntil() == nil || b[0].GetTime() == nil {
 		t.Fatalf("have %d blocks, the first %v", len(b), b[0])
@@ -64,11 +70,16 @@ func testBlocksOutliveTheirLeaderAndTheirCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if have := newCluster(t, 1, func(cfg *Config) { cfg.Regions, cfg.Restore = nil, b }).blocks(); !proto.Equal(have, want) {
+	restored := newCluster(t, 1, func(cfg *Config) { cfg.Regions, cfg.Restore = nil, b })
+	if have := restored.blocks(); !proto.Equal(have, want) {
 		t.Errorf("the restored cluster has %d blocks, or others", len(have.GetBlocks()))
 	}
+	regions, err := admin(t, restored.leader()).ListRegions(t.Context(), &quoratev1.ListRegionsRequest{})
+	if have := regions.GetShadowSwitches(); len(have) != 1 || !proto.Equal(have[0], switched.GetSwitches()[0]) {
+		t.Errorf("the restored cluster has the shadow switches %v: %v", have, err)
+	}
 	b, _ = backup.Read(answer.GetJson())
-	b.Blocks[0].Keys[7] = "api|user=a b"
+	b.Blocks[0].Keys[0] = "api|user=a b"
 	text, _ := b.Encode("test")
 	if _, err := backup.Read(text); err == nil || !strings.Contains(err.Error(), `item 1 of "blocks"`) {
 		t.Errorf("a backup with a key that no agent could read: have %v", err)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/blocklist"
 	"github.com/quorate/quorate/regional/internal/telemetry"
@@ -22,9 +21,10 @@ type blocks struct {
 // newBlocks needs the store, the enforcer and the observer.
 func (a *Agent) newBlocks() *blocks {
 	b := &blocks{store: a.store, observer: a.observer, timeout: a.cfg.storeTimeout()}
-	b.List = blocklist.New(func(index *rules.Blocks, n int) {
-		a.enforcer.SetBlocks(index)
-		a.observer.BlocksChanged(n)
+	b.List = blocklist.New(func(c blocklist.Contents) {
+		a.enforcer.SetBlocks(c.Blocks)
+		a.enforcer.SetShadowSwitches(a.cfg.Region, c.ShadowSwitches)
+		a.observer.BlocksChanged(c.Count)
 	})
 	return b
 }

@@ -48,7 +48,7 @@ func newRoot() *cobra.Command {
 	t.settings.Attach(root)
 	output.AddFlag(root, root.PersistentFlags(), &t.format)
 	addGroup(root, "Rule and Limit Commands:",
-		t.rulesCommand(), t.limitsCommand(), t.blockCommand(), t.unblockCommand(), t.blocksCommand())
+		t.rulesCommand(), t.limitsCommand(), t.shadowCommand(), t.blockCommand(), t.unblockCommand(), t.blocksCommand())
 	addGroup(root, "Troubleshooting Commands:",
 		t.doctorCommand(), t.explainCommand(), t.topCommand(), t.leasesCommand(), t.consoleCommand())
 	addGroup(root, "Customer and Billing Commands:", t.usageCommand(), t.customersCommand(), t.eventsCommand())

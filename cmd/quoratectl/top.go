@@ -25,8 +25,8 @@ func (t *tool) topCommand() *cobra.Command {
 			"two minutes. The list resets when the leader changes. `quoratectl console` shows the same with a chart.\n" +
 			"Demand and denials are in hits: a request counts with its cost. `explain` counts denied requests.\n" +
 			"For local_first and per_region limits, agents report only their heavy hitters, so counts can be too low.\n" +
-			"Denials marked (shadow) were admitted anyway, because the rule or the agent is in shadow mode\n" +
-			"(dry run). With --sort denied, they follow the real denials.\n" +
+			"Denials marked (shadow) were admitted anyway, because the rule, its domain or the agent is in\n" +
+			"shadow mode (dry run). With --sort denied, they follow the real denials.\n" +
 			"A value is shown as its digest if its rule hashes it, or if it is longer than 256 bytes.\n" +
 			"For usage quotas, `quoratectl usage` also lists idle customers.",
 		Example: "  quoratectl top --sort denied\n  quoratectl top --watch --find account=acme",

@@ -64,11 +64,20 @@ func (b *Backup) checkBlocks() error {
 		var err error
 		blocks, err = blocks.With(ledger.SetBlocks{Add: g.Keys, Until: g.Until})
 		for j := 0; j < len(g.Keys) && err == nil; j++ {
-			_, _, err = rules.BlockedBy(g.Keys[j])
+			err = b.checkBlockKey(g.Keys[j])
 		}
 		if err != nil {
 			return fmt.Errorf(`item %d of "blocks": %w. Correct it, or use another copy`, i+1, err)
 		}
 	}
 	return nil
+}
+
+// checkBlockKey returns an error unless a key is that of a block, a ban or a shadow switch.
+func (b *Backup) checkBlockKey(k quota.Key) error {
+	if _, isSwitch := rules.ShadowSwitchOf(k); isSwitch && b.Version >= quota.CommandsVersion {
+		return nil
+	}
+	_, _, err := rules.BlockedBy(k)
+	return err
 }

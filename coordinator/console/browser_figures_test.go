@@ -84,6 +84,8 @@ func testShadow(t *testing.T, browser context.Context) {
 	v.Do(chromedp.Click("#keys button"))
 	v.Await("the chart marks them", text("denied-is")+` === 'Denied (shadow)' &&`+
 		text("happens")+`.includes('Shadow mode admits these requests anyway')`)
+	s.set(func(s *story) { s.inShadow = true })
+	v.Await("a banner names the switch", text("shadow")+`.startsWith('Shadow mode is on for demo in Frankfurt.')`)
 	v.Show(390, 1900, "light")
 	v.Await("the marks fit a phone", browsertest.NothingIsCutOff)
 	v.Show(1280, 1200, "light")

@@ -103,6 +103,8 @@ type region struct {
 	Requests float64   `json:"requests"`
 	Versions []string  `json:"versions"`
 	Cut      bool      `json:"cut"` // by the button
+	// ShadowDomains are those whose shadow switch is on in the region.
+	ShadowDomains []string `json:"shadow_domains,omitempty"`
 }
 
 type ruleTotal struct {
@@ -225,6 +227,7 @@ func (s *Server) region(a *quoratev1.RegionActivity, chart []*quoratev1.ChartReg
 		Name: a.GetRegion(), Joined: a.GetJoined(), Away: float64(a.GetAwayUs()) / 1e6, Keeps: float64(a.GetKeepsUs()) / 1e6,
 		Requests: round(a.GetAdmittedPerS() + a.GetDeniedPerS()), Versions: a.GetVersions(),
 		Admitted: []float64{}, Denied: []float64{}, Cut: s.cfg.Faults != nil && s.cfg.Faults.IsCut(a.GetRegion()),
+		ShadowDomains: a.GetShadowDomains(),
 	}
 	if us := a.GetHeardUs(); us >= 0 {
 		heard := float64(us) / 1e6

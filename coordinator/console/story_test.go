@@ -33,6 +33,7 @@ type story struct {
 	drift      float64
 	keys       []*quoratev1.KeyActivity // nil for those of the story
 	asked      *quoratev1.ActivityRequest
+	inShadow   bool   // the domain, in the first region
 	cut        string // by a button
 	stopped    int    // how often a button has stopped the leader
 }
@@ -134,6 +135,9 @@ func (s *story) Activity(_ context.Context, req *quoratev1.ActivityRequest) (*qu
 	part := parts(now)
 	for i, p := range places {
 		r := &quoratev1.RegionActivity{Region: p.name, Joined: true, Agents: 2, Versions: []string{"v0.4.0"}, AnswerUs: int64(700 + 100*i), HeardUs: 100_000}
+		if s.inShadow && i == 0 {
+			r.ShadowDomains = []string{"demo"}
+		}
 		c := &quoratev1.ChartRegion{Region: p.name, PartPerS: part[i], OwnPerS: ownPart}
 		if n := cutFor(now); i == 0 && n > 3 {
 			r.AwayUs, r.HeardUs, r.KeepsUs = n*1e6, n*1e6, max(0, 6-n)*1e6

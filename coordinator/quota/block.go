@@ -11,6 +11,9 @@ type Block struct {
 // Over reports whether the block has ended at a Unix time.
 func (b Block) Over(now Micros) bool { return b.Until != 0 && int64(now/Second) >= b.Until }
 
+// Outlasts reports whether the block ends after a Unix time in seconds, where 0 is never.
+func (b Block) Outlasts(until int64) bool { return until != 0 && (b.Until == 0 || b.Until > until) }
+
 // BlockShards is the number of parts in which the blocks travel, so that a change sends few of them.
 const BlockShards = 64
 

@@ -48,8 +48,7 @@ func CheckBlock(entries []Entry) error {
 // values if the first would not match those. Values may be digests (see DigestIn). Errors wrap ErrBlock.
 func (s *Set) BlockKeys(domain string, entries []Entry) ([]quota.Key, error) {
 	if !s.HasDomain(domain) {
-		names := s.Domains()
-		return nil, fmt.Errorf("%w: no document defines the domain %s%s%s", ErrBlock, quoted(domain), listed("; loaded", names), didYouMean(domain, names))
+		return nil, fmt.Errorf("%w: %s", ErrBlock, s.NoSuchDomain(domain))
 	}
 	entries = withUnmapped(s.Folded(domain, entries))
 	if err := CheckBlock(entries); err != nil {

@@ -82,8 +82,7 @@ func (n *blockNode) keep(block quota.Block) {
 	if IsBan(block.Key) {
 		kept = &n.ban
 	}
-	expiresLater := kept.Until != 0 && (block.Until == 0 || block.Until > kept.Until)
-	if kept.Key == "" || expiresLater {
+	if kept.Key == "" || block.Outlasts(kept.Until) {
 		*kept = block
 	}
 }

@@ -149,3 +149,9 @@ func IsInDomain(ruleID, domain string) bool {
 	rest, ok := strings.CutPrefix(ruleID, escapeLabel(domain, "/"))
 	return ok && (rest == "" || rest[0] == '/' || rest == "#strict" || rest == "#override")
 }
+
+// NoSuchDomain says, for an error message, that the set lacks a domain, and which domains it has.
+func (s *Set) NoSuchDomain(domain string) string {
+	names := s.Domains()
+	return "no document defines the domain " + quoted(domain) + listed("; loaded", names) + didYouMean(domain, names)
+}

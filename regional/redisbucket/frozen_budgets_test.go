@@ -154,9 +154,9 @@ func (f frozenBudgets) checkBlocks(t *testing.T, s *Store) {
 	t.Helper()
 	var blocks *rules.Blocks
 	var count int
-	list := blocklist.New(func(b *rules.Blocks, n int) {
-		blocks = b
-		count = n
+	list := blocklist.New(func(c blocklist.Contents) {
+		blocks = c.Blocks
+		count = c.Count
 	})
 	succeed(t, list.Sync(t.Context(), s))
 	if count != len(f.Blocked) {

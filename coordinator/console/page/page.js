@@ -6,6 +6,7 @@ import { History } from './history.js'
 import { agreeWith, drawList, listView, markSelected, onChoice, onTurn, question, restoreList, typed, usedOf } from './list.js'
 import { sayTraffic, trafficOfKey, trafficOfRule } from './traffic.js'
 import { showOutage } from './outage.js'
+import { showShadow } from './shadow.js'
 import { allowInURL, currentView, keepView } from './view.js'
 import { drawReason } from './why.js'
 import { absent, happens, health, leaderless, missing, shadowNote, time, versions } from './words.js'
@@ -51,6 +52,7 @@ function show(news, now) {
   state = keepsChart ? { ...news, limit: state.limit, rule: state.rule, regions: state.regions } : news
   tell(...health(state))
   showOutage(news, 0)
+  showShadow(news.regions)
   crew(state)
   if (news.limit || !chosen) select(state.limit?.id ?? '')
   drawList(news, now)

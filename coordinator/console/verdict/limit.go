@@ -46,11 +46,10 @@ func (x explanation) hasBudget(v *quoratev1.Verdict) bool {
 	})
 }
 
-// isShadowOverage reports whether a rule in shadow mode admits a dry run beyond its budget. If all agents of the region
-// are in shadow mode, it is more likely their dry run that does.
-func isShadowOverage(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) bool {
-	isByAgents := v.GetShadowAgents() > 0 && v.GetShadowAgents() == v.GetAgents()
-	return v.GetReason() == reasonShadow && !isByAgents && l.GetBudget() != nil && isUsedUp(l)
+// isShadowOverage reports whether a rule in shadow mode admits a dry run beyond its budget. If the whole region is in
+// shadow mode, that is the more likely cause.
+func (x explanation) isShadowOverage(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) bool {
+	return v.GetReason() == reasonShadow && !x.isShadowByOperator(v) && l.GetBudget() != nil && isUsedUp(l)
 }
 
 // isInOverage reports whether a budget that denies nothing is used up.

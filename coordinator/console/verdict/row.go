@@ -40,7 +40,7 @@ func (x explanation) row(v *quoratev1.Verdict) Row {
 		}
 	default:
 		row.Verdict = "admitted"
-		row.Details = describeAdmission(l, v)
+		row.Details = x.describeAdmission(l, v)
 	}
 	isHere := func(d *quoratev1.Denial) bool { return d.GetRegion() == v.GetRegion() }
 	if i := slices.IndexFunc(x.GetDenials(), isHere); i >= 0 { // the newest is first
@@ -64,8 +64,8 @@ func (x explanation) prospect(l *quoratev1.ExplainedLimit) string {
 }
 
 // describeAdmission says why a region admits a request, or how many more it can admit without asking the leader.
-func describeAdmission(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
-	if isShadowOverage(l, v) {
+func (x explanation) describeAdmission(l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
+	if x.isShadowOverage(l, v) {
 		return "in overage (shadow)"
 	}
 	if isInOverage(l) {

@@ -72,6 +72,9 @@ func (x explanation) word() Answer {
 	for _, b := range unnamed {
 		answer.Notes = append(answer.Notes, describeBlock(b)+blockEnd(b)+".")
 	}
+	for _, s := range x.GetShadowSwitches() {
+		answer.Notes = append(answer.Notes, describeShadowSwitch(s))
+	}
 	for _, v := range x.GetVerdicts() {
 		if v.GetShadowAgents() > 0 && v.GetShadowAgents() < v.GetAgents() {
 			answer.Notes = append(answer.Notes, describeShadowAgents(v))
@@ -268,11 +271,13 @@ func (x explanation) admitted(all []*quoratev1.Verdict) Answer {
 	l := x.limitOf(v)
 	var cause, advice string
 	switch {
-	case isShadowOverage(l, v):
+	case x.isShadowOverage(l, v):
 		cause = describeLimit(l, v) + " is used up, and shadow mode serves and counts the overage"
 	case v.GetReason() == reasonShadow:
 		cause = describeLimit(l, v) + " would deny it" + x.where(shadowed) + ", but shadow mode is on"
-		if !x.hasBudget(v) { // a budget may be in shadow mode for good, to bill overage
+		if x.isSwitchedToShadow(v) {
+			advice = "to enforce it, run `quoratectl shadow off`"
+		} else if !x.hasBudget(v) { // a budget may be in shadow mode for good, to bill overage
 			advice = "to enforce it, turn off shadow mode in the rule or the agents"
 		}
 	case isInOverage(l):

@@ -9,12 +9,16 @@ import (
 )
 
 // coversKey reports whether the answer may show a key.
-func (q Question) coversKey(k quota.Key) bool {
-	if q.Domain == "" {
-		return true
-	}
+func (q Question) coversKey(k quota.Key) bool { return q.Domain == "" || isInDomain(k, q.Domain) }
+
+// coveredDomains returns those of some domains that the answer may show.
+func (q Question) coveredDomains(all []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(domain string) bool { return q.Domain != "" && domain != q.Domain })
+}
+
+func isInDomain(k quota.Key, domain string) bool {
 	id, err := rules.DecodeBudgetKey(k)
-	return err == nil && id.Domain == q.Domain
+	return err == nil && id.Domain == domain
 }
 
 // coversRule reports whether the answer may show a rule.

@@ -91,6 +91,8 @@ type region struct {
 	newest    int64 // second in away
 	agents    map[string]agent
 	booked    [usage.Shards]uint64 // the last batch of each line that was counted
+	// shadowDomains are those of its last report.
+	shadowDomains []string
 }
 
 // agent is what an agent said of itself.
@@ -165,8 +167,20 @@ type sender struct {
 	region string
 	// isShadow says that shadow mode has admitted the requests that the report counts as denied.
 	isShadow bool
+	// shadowDomains are those for which isShadow holds in any case.
+	shadowDomains []string
 	// enforced are the requests that the agent has really denied, as its message lists them.
 	enforced []quota.Denial
+}
+
+// isKeyInShadow reports whether the switch of a key's domain is on.
+func (s sender) isKeyInShadow(k quota.Key) bool {
+	return slices.ContainsFunc(s.shadowDomains, func(domain string) bool { return isInDomain(k, domain) })
+}
+
+// isRuleInShadow reports whether the switch of a rule's domain is on. It is false for the rule of blocks.
+func (s sender) isRuleInShadow(id string) bool {
+	return slices.ContainsFunc(s.shadowDomains, func(domain string) bool { return rules.IsInDomain(id, domain) })
 }
 
 // Report takes the usage and the activity in a message that arrives now.
@@ -176,7 +190,8 @@ func (l *Log) Report(now quota.Micros, req quota.SyncRequest) {
 	r := l.region(now, req.Region)
 	sent := r.sent(now, req.Agent, quota.MicrosOf(req.Age))
 	r.heard, r.reported = now, true
-	from := sender{region: req.Region, isShadow: req.ShadowMode}
+	r.shadowDomains = req.ShadowDomains
+	from := sender{region: req.Region, isShadow: req.ShadowMode, shadowDomains: req.ShadowDomains}
 	for i := range req.Usage {
 		l.usage(sent, quota.MicrosOf(req.Usage[i].Window), from, &req.Usage[i])
 	}
@@ -243,7 +258,7 @@ func (l *Log) count(now, window quota.Micros, from sender, u *quota.Usage) *entr
 		p.counts = newCounts(now)
 	}
 	if u.Denied > 0 && !from.isShadow {
-		from.isShadow = l.isOverage(e, from.enforced)
+		from.isShadow = from.isKeyInShadow(u.Key) || l.isOverage(e, from.enforced)
 	}
 	p.counts.addFrom(from, now, window, tokens(u.Admitted-u.Undecided), tokens(u.Denied))
 	return e

@@ -111,6 +111,8 @@ type Region struct {
 	// AdmittedPerS and DeniedPerS are requests.
 	AdmittedPerS, DeniedPerS float64
 	WasAway                  []bool // by second
+	// ShadowDomains are the domains whose shadow switch is on.
+	ShadowDomains []string
 }
 
 const (
@@ -161,7 +163,9 @@ func (l *Log) Look(now quota.Micros, q Question) View {
 	})
 	v.Rules = v.Rules[:min(len(v.Rules), q.Limit)]
 	for _, name := range l.names() {
-		v.Regions = append(v.Regions, l.regions[name].view(now, from, v.Second))
+		region := l.regions[name].view(now, from, v.Second)
+		region.ShadowDomains = q.coveredDomains(l.regions[name].shadowDomains)
+		v.Regions = append(v.Regions, region)
 	}
 	return v
 }

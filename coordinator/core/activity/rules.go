@@ -47,6 +47,7 @@ func (l *Log) countRule(now, window quota.Micros, from sender, a quota.RuleActiv
 	if r[from.region] == nil {
 		r[from.region] = newCounts(now)
 	}
+	from.isShadow = from.isShadow || from.isRuleInShadow(a.Rule)
 	r[from.region].addFrom(from, now, window, float64(a.Admitted), float64(a.Denied))
 }
 

@@ -40,23 +40,23 @@ type Block struct {
 	Origin Origin
 }
 
-// Outlasts reports whether the block ends after a Unix time in seconds, where 0 is never.
-func (b *Block) Outlasts(until int64) bool { return until != 0 && (b.Until == 0 || b.Until > until) }
-
-// Blocks holds the blocks of a ledger, including some that have expired. It is immutable (copy-on-write), so a reader
-// may keep it while the ledger goes on.
+// Blocks holds the blocks, bans and shadow switches of a ledger, including some that have expired. It is immutable
+// (copy-on-write), so a reader may keep it while the ledger goes on.
 type Blocks struct{ shards [quota.BlockShards]blockShard }
 
 type blockShard struct {
 	sorted []*Block // by key
 	sum    uint64   // of their digests
-	bans   int      // how many of them are bans
+	exempt int      // how many of them are bans or shadow switches, which do not count towards MaxBlocks
 }
 
 func (op SetBlocks) apply(l *Ledger) (err error) {
 	needs := quota.CustomerVersion
 	if op.ExtendOnly {
 		needs = quota.FailoverVersion
+	}
+	if slices.ContainsFunc(op.Add, rules.IsShadowSwitch) {
+		needs = quota.CommandsVersion
 	}
 	if err := l.Allows(needs); err != nil {
 		return err
@@ -102,7 +102,12 @@ func (b Blocks) With(op SetBlocks) (Blocks, error) {
 }
 
 // blockShardOf returns the shard of a key. The state hash does not depend on it, but the sums that agents have stored do.
-func blockShardOf(k quota.Key) int { return int(crc32.ChecksumIEEE([]byte(k)) % quota.BlockShards) }
+func blockShardOf(k quota.Key) int {
+	if rules.IsShadowSwitch(k) {
+		return shadowShard
+	}
+	return int(crc32.ChecksumIEEE([]byte(k)) % quota.BlockShards)
+}
 
 func (s *blockShard) withoutEnded(now quota.Micros) blockShard {
 	next := blockShard{sorted: make([]*Block, 0, len(s.sorted)+1), sum: s.sum}
@@ -111,7 +116,7 @@ func (s *blockShard) withoutEnded(now quota.Micros) blockShard {
 			next.sum -= b.digest()
 		} else {
 			next.sorted = append(next.sorted, b)
-			next.countBan(b.Key, 1)
+			next.countExempt(b.Key, 1)
 		}
 	}
 	return next
@@ -125,7 +130,7 @@ func (s *blockShard) remove(k quota.Key) {
 	if i, ok := s.find(k); ok {
 		s.sum -= s.sorted[i].digest()
 		s.sorted = slices.Delete(s.sorted, i, i+1)
-		s.countBan(k, -1)
+		s.countExempt(k, -1)
 	}
 }
 
@@ -134,12 +139,12 @@ func (s *blockShard) add(b *Block) {
 	i, _ := s.find(b.Key)
 	s.sum += b.digest()
 	s.sorted = slices.Insert(s.sorted, i, b)
-	s.countBan(b.Key, 1)
+	s.countExempt(b.Key, 1)
 }
 
-func (s *blockShard) countBan(k quota.Key, change int) {
-	if rules.IsBan(k) {
-		s.bans += change
+func (s *blockShard) countExempt(k quota.Key, change int) {
+	if rules.IsBan(k) || rules.IsShadowSwitch(k) {
+		s.exempt += change
 	}
 }
 
@@ -152,7 +157,7 @@ func (b *Block) digest() uint64 {
 // len returns how many blocks count towards MaxBlocks. The leader bounds the bans, so they take no operator's place.
 func (b Blocks) len() (n int) {
 	for i := range b.shards {
-		n += len(b.shards[i].sorted) - b.shards[i].bans
+		n += len(b.shards[i].sorted) - b.shards[i].exempt
 	}
 	return n
 }

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 )
 
 func TestBlocksNeedTheirVersionAndAreNoConfiguration(t *testing.T) {
@@ -81,5 +82,28 @@ func TestTooManyBlocksAreRefusedWholeAndOneChangesOneShard(t *testing.T) {
 	two.Now = 10 * quota.Second
 	if _, err := one.With(two); err != nil {
 		t.Errorf("when the others have ended: %v", err)
+	}
+}
+
+func TestAShadowSwitchNeedsItsVersionButNoRoom(t *testing.T) {
+	all := SetBlocks{}
+	for i := range MaxBlocks {
+		all.Add = append(all.Add, quota.Key(fmt.Sprint("api|user=", i)))
+	}
+	want := rules.ShadowSwitch{Domain: "api", Region: "eu"}
+	on := SetBlocks{Add: []quota.Key{want.Key()}, Until: 10}
+	l := New()
+	res := l.Apply(1, Batch{Ops: []Op{Found{Cluster: "c", Version: quota.SettlementVersion}, all, on}})
+	if res.Err(1) != nil || !errors.Is(res.Err(2), ErrNeedsUpgrade) {
+		t.Errorf("before the upgrade: have %v", res.Errs)
+	}
+	if err := l.Apply(2, Batch{Ops: []Op{Upgrade{Version: quota.CommandsVersion}, on}}).Err(1); err != nil {
+		t.Errorf("beside all blocks: have %v", err)
+	}
+	if have := l.Blocks().ShadowSwitches(0); len(have) != 1 || have[0].ShadowSwitch != want {
+		t.Errorf("have %+v", have)
+	}
+	if have := l.Blocks().ShadowSwitches(10 * quota.Second); len(have) != 0 {
+		t.Errorf("at its end: have %+v", have)
 	}
 }

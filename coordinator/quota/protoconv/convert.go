@@ -44,6 +44,7 @@ func FromRequest(r quota.SyncRequest) *quoratev1.SyncRequest {
 	m.RemoteCharges, m.ChargeResults = fromRemoteCharges(r.Remote)
 	m.RoundTripUs = r.RoundTrip.Microseconds()
 	m.TransitUs = r.Transit.Microseconds()
+	m.ShadowDomains = r.ShadowDomains
 	m.Census = r.Census
 	m.Scan = fromScanResult(r.Scan)
 	for _, l := range r.Levels {
@@ -123,6 +124,7 @@ func ToRequest(m *quoratev1.SyncRequest) (quota.SyncRequest, error) {
 	if r.Levels, err = each("levels", m.GetLevels(), toLevel); err != nil {
 		return quota.SyncRequest{}, err
 	}
+	r.ShadowDomains = m.GetShadowDomains()
 	r.Census = m.GetCensus()
 	if r.Scan, err = toScanResult(m.GetScan()); err != nil {
 		return quota.SyncRequest{}, err

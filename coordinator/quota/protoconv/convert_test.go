@@ -32,7 +32,7 @@ var (
 			Term: 2, Since: -3, Keys: []quota.KeyUse{{Fingerprint: 1 << 63, Used: -4, Full: 5}},
 			Watched: []quota.KeyWatch{{Fingerprint: 6, FullAt: 7}},
 		},
-		Uncounted: 17, ShadowMode: true,
+		Uncounted: 17, ShadowMode: true, ShadowDomains: []string{"api"},
 		Obstacle: "it lacks a right",
 		Eviction: "allkeys-lru", Overload: "redis", Agents: 3, Newcomer: true, BlockSums: []uint64{0, 1 << 63},
 		Store: quota.StoreReport{

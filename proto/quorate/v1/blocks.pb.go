@@ -263,9 +263,11 @@ type BlocksChange struct {
 	// remaining_bans is how many bans can still deny these clients after RemoveBlocks. A warning names them.
 	RemainingBans int32 `protobuf:"varint,7,opt,name=remaining_bans,json=remainingBans,proto3" json:"remaining_bans,omitempty"`
 	// until is when the blocks of AddBlocks end. It is absent if they last until they are removed.
-	Until         *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=until,proto3" json:"until,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Until *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=until,proto3" json:"until,omitempty"`
+	// shadow_agent_regions have agents with the setting shadow_mode, at which the blocks of AddBlocks have no effect.
+	ShadowAgentRegions []string `protobuf:"bytes,9,rep,name=shadow_agent_regions,json=shadowAgentRegions,proto3" json:"shadow_agent_regions,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *BlocksChange) Reset() {
@@ -350,6 +352,13 @@ func (x *BlocksChange) GetRemainingBans() int32 {
 func (x *BlocksChange) GetUntil() *timestamppb.Timestamp {
 	if x != nil {
 		return x.Until
+	}
+	return nil
+}
+
+func (x *BlocksChange) GetShadowAgentRegions() []string {
+	if x != nil {
+		return x.ShadowAgentRegions
 	}
 	return nil
 }
@@ -633,7 +642,7 @@ const file_quorate_v1_blocks_proto_rawDesc = "" +
 	"\x04keys\x18\x02 \x03(\v2\x14.quorate.v1.BlockKeyR\x04keys\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x17\n" +
 	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12\x12\n" +
-	"\x04rule\x18\x05 \x01(\tR\x04rule\"\xa7\x02\n" +
+	"\x04rule\x18\x05 \x01(\tR\x04rule\"\xd9\x02\n" +
 	"\fBlocksChange\x12\x18\n" +
 	"\achanged\x18\x01 \x01(\x05R\achanged\x12\x1c\n" +
 	"\tunchanged\x18\x02 \x01(\x05R\tunchanged\x12 \n" +
@@ -643,7 +652,8 @@ const file_quorate_v1_blocks_proto_rawDesc = "" +
 	"\vlifted_bans\x18\x06 \x01(\x05R\n" +
 	"liftedBans\x12%\n" +
 	"\x0eremaining_bans\x18\a \x01(\x05R\rremainingBans\x120\n" +
-	"\x05until\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x05until\"\x95\x02\n" +
+	"\x05until\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x05until\x120\n" +
+	"\x14shadow_agent_regions\x18\t \x03(\tR\x12shadowAgentRegions\"\x95\x02\n" +
 	"\x11ListBlocksRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\aentries\x18\x02 \x03(\v2\x11.quorate.v1.EntryR\aentries\x12\x12\n" +

@@ -144,7 +144,7 @@ func (p *plan) noteMeterGroup(meter quota.Key, d *planned) {
 func (t *task) isMeterSkipped(meter quota.Key) bool {
 	groups := t.plan.meterGroups[meter]
 	serves := func(n groupNumber) bool { return !t.groupAt(n).isUsedUp() }
-	return len(groups) > 0 && !t.e.cfg.ShadowMode && !slices.ContainsFunc(groups, serves)
+	return len(groups) > 0 && !t.inShadow && !slices.ContainsFunc(groups, serves)
 }
 
 // isSkipped reports whether an item counts only for quota groups that do not serve the request.
@@ -155,7 +155,7 @@ func (t *task) isSkipped(it *item) bool {
 	if it.count.meter {
 		return t.isMeterSkipped(it.ask.Key)
 	}
-	return it.count.quotaGroup.isUsedUp() && !t.e.cfg.ShadowMode
+	return it.count.quotaGroup.isUsedUp() && !t.inShadow
 }
 
 // describeAlternatives sets Role, Group and Spared of the statuses.

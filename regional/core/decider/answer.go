@@ -45,7 +45,7 @@ func (t *task) answer(into *enforce.Decision) {
 	}
 	// Add what depends on the whole request: Billed and Waived if it is served (passes), the longest delay of its
 	// shaped limits if it is admitted, and the longest wait if it is denied.
-	passes := !d.Over || t.e.cfg.ShadowMode
+	passes := !d.Over || t.inShadow
 	for i := range d.Statuses {
 		at := t.plan.descriptors[i].claim
 		d.Statuses[i].Billed = passes && t.plan.descriptors[i].metered && t.isMetered(&t.plan.descriptors[i])
@@ -68,7 +68,7 @@ func (t *task) answer(into *enforce.Decision) {
 	if passes {
 		d.Charges = t.charges()
 	}
-	if t.e.cfg.ShadowMode {
+	if t.inShadow {
 		d.Over, d.Shadowed, d.Delay = false, d.Over, 0
 	}
 	*into = d

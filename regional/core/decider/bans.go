@@ -14,7 +14,7 @@ func (t *task) noteOffenders() {
 		}
 		if key, ok := t.banKey(it.count); ok {
 			rule := it.count.rule
-			shadow := rule.Shadow || t.e.cfg.ShadowMode
+			shadow := rule.Shadow || t.inShadow
 			t.e.cfg.Offended(quota.Offender{
 				Key: key, Rule: rule.ID, Limit: it.limit.Name, Shadow: shadow,
 				DenialsPerSecond: it.limit.Ban.DenialsPerSecond,

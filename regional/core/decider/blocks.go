@@ -51,6 +51,9 @@ func blockStatus(
 		return s, false
 	}
 	note := func(b quota.Block) bool {
+		if rules.IsBan(b.Key) && e.isSwitchedToShadow(req.Domain) {
+			return true
+		}
 		if s.Never = b.Until == 0; !s.Never {
 			s.Retry = max(s.Retry, min(maxBlockWait, quota.Micros(b.Until)*quota.Second-e.cfg.Wall()).Duration())
 		}

@@ -90,16 +90,16 @@ func (t *task) chargeLate(ctx context.Context, s *step) {
 // must count all that is served, so that overage can be billed. A customer who is served 120 requests under a shadow
 // budget of 100 has used 120: chargeOwed charges the last 20.
 
-// billsShadow reports whether an item is a budget in shadow mode, by its rule or by the agent's setting.
+// billsShadow reports whether an item is a budget in shadow mode, for any reason.
 func (t *task) billsShadow(it *item) bool {
-	isShadow := it.count.rule.Shadow || t.e.cfg.ShadowMode
+	isShadow := it.count.rule.Shadow || t.inShadow
 	return it.budget && isShadow && !it.count.meter
 }
 
 // serves reports whether the work that an item stands for will be done, going by the verdicts so far: the request is
 // admitted, is more than a check, and has room in the item's quota group.
 func (t *task) serves(it *item) bool {
-	isAdmitted := t.e.cfg.ShadowMode || !t.over()
+	isAdmitted := t.inShadow || !t.over()
 	return isAdmitted && !t.isCheckOnly() && !t.isSkipped(it)
 }
 

@@ -119,7 +119,7 @@ func (t *task) mayChargeBudgetsAfterTimeout() bool {
 // but might have been admitted with more time. A server can then return an error instead of "over limit", and leave the
 // choice to the gateway's failure mode. That may fail open, so every limit of the request must tolerate it.
 func (t *task) deniedOnlyByTimeout() (timedOut bool) {
-	if !t.over() || t.e.cfg.ShadowMode {
+	if !t.over() || t.inShadow {
 		return false
 	}
 	if slices.ContainsFunc(t.enforced.items, (*item).mustNotFailOpen) {

@@ -156,6 +156,7 @@ type task struct {
 	waited     time.Duration // all its waits together
 
 	mayWait   bool
+	inShadow  bool  // by the agent's setting or the domain's switch, at the request's arrival
 	banned    bool  // a ban has denied the request, so the task only charges its late costs
 	suspended *Wait // set for stageSuspend
 	remote    remoteState
@@ -187,6 +188,7 @@ func (e *Enforcer) newTask(now time.Duration, s *snapshot, req *enforce.Request)
 	t.plan.plannedAt = 0
 	t.waited = 0
 	t.mayWait = false
+	t.inShadow = e.isInShadow(req.Domain)
 	t.banned = false
 	t.suspended = nil
 	t.remote = remoteState{}

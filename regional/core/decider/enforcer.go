@@ -132,11 +132,12 @@ type Enforcer struct {
 	tasks sync.Pool
 
 	// What the sync loop has told it.
-	snap          atomic.Pointer[snapshot]
-	view          atomic.Pointer[View]
-	blocks        atomic.Pointer[rules.Blocks]
-	elsewhere     elsewhere
-	newStoreUntil atomic.Int64 // until when requests wait for the session of a new store
+	snap           atomic.Pointer[snapshot]
+	view           atomic.Pointer[View]
+	blocks         atomic.Pointer[rules.Blocks]
+	shadowSwitches atomic.Pointer[shadowSwitches] // nil if none is on
+	elsewhere      elsewhere
+	newStoreUntil  atomic.Int64 // until when requests wait for the session of a new store
 
 	// What requests leave to later ones. cache is nil without Config.Copies.
 	cache  *cache.Cache

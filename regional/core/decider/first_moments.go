@@ -80,7 +80,7 @@ func (t *task) sleep(d time.Duration, then stage) bool {
 	for _, it := range t.last.items {
 		keys = append(keys, it.ask.Key)
 	}
-	if t.e.cfg.ShadowMode || d <= 0 || !t.suspend(keys, d, then) {
+	if t.inShadow || d <= 0 || !t.suspend(keys, d, then) {
 		return false
 	}
 	t.e.cfg.Wake()

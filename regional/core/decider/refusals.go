@@ -23,7 +23,7 @@ func (m *matcher) guardSecrets(d *planned, secrets []string) {
 	if key == "" {
 		return
 	}
-	if !d.rule.Shadow && !m.e.cfg.ShadowMode {
+	if !d.rule.Shadow && !m.e.isInShadow(m.req.Domain) {
 		m.refusal = fmt.Errorf("value of %.128q: %w", key, enforce.ErrClearCredential)
 	}
 	*d = planned{claim: -1, isSkipped: true}

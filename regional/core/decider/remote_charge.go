@@ -96,7 +96,7 @@ func (t *task) isPlainCharge(it *item) bool {
 	case t.req.Reserves || t.req.Waits || t.isCheckOnly():
 		return false
 	}
-	return !c.quota && !c.rule.Shadow && !t.e.cfg.ShadowMode
+	return !c.quota && !c.rule.Shadow && !t.inShadow
 }
 
 // remedy says how a denied request can still get its tokens. Of several limits, the highest value counts.

@@ -7,9 +7,9 @@ import (
 
 // denyUnmatched enforces a strict domain, which denies by default: one descriptor that its rules do not name denies the
 // whole request. That is unrelated to `enforcement: strict`. It reports whether it has written such a denial to into.
-// It calls no store and charges nothing. Settlements, refunds and an agent in shadow mode are exempt.
+// It calls no store and charges nothing. Settlements, refunds and a domain in shadow mode are exempt.
 func denyUnmatched(e *Enforcer, s *snapshot, req *enforce.Request, into *enforce.Decision) bool {
-	if !s.Set.IsStrict(req.Domain) || req.Settle || e.cfg.ShadowMode {
+	if !s.Set.IsStrict(req.Domain) || req.Settle || e.isInShadow(req.Domain) {
 		return false
 	}
 	d := enforce.Decision{Statuses: into.Statuses[:0]}

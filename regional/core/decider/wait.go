@@ -198,7 +198,7 @@ func (t *task) deniesForGood(c *count) bool {
 // noteDenials sets the prospect of each item that the last take denied. cold reports whether any of them may wait for a
 // lease, or get an overdraft. The cached denial of such a key is dropped, so that its next request reaches the store.
 func (t *task) noteDenials(g *group) (cold bool) {
-	shadow := g.shadow || t.e.cfg.ShadowMode
+	shadow := g.shadow || t.inShadow
 	passes := shadow || !t.over()
 	for _, it := range t.last.items {
 		if !it.over() {

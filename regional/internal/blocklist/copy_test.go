@@ -10,7 +10,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 )
 
 // texts is a Store.
@@ -30,7 +29,7 @@ func (s texts) SwapBlocks(_ context.Context, name, was string, more map[string]s
 	return nil
 }
 
-func newList() *List { return New(func(*rules.Blocks, int) {}) }
+func newList() *List { return New(func(Contents) {}) }
 
 // answer gives a list the state of a leader.
 func (s state) answer(l *List) {

@@ -31,7 +31,7 @@ func (s Stamp) compare(o Stamp) int {
 // List holds the blocks in shards with checksums, so that only changed shards are fetched. It is safe for concurrent
 // use.
 type List struct {
-	use     func(blocks *rules.Blocks, count int)
+	use     func(Contents)
 	changed chan struct{} // signals that the store's copy is outdated
 
 	mu sync.Mutex
@@ -45,8 +45,17 @@ type state struct {
 	shards [quota.BlockShards]quota.BlockShard
 }
 
+// Contents is what a list has.
+type Contents struct {
+	Blocks *rules.Blocks
+	// Count is the number of blocks and bans.
+	Count int
+	// ShadowSwitches are those of all regions.
+	ShadowSwitches []quota.Block
+}
+
 // New returns an empty list. It calls use after each change, one call at a time.
-func New(use func(blocks *rules.Blocks, count int)) *List {
+func New(use func(Contents)) *List {
 	return &List{use: use, changed: make(chan struct{}, 1)}
 }
 
@@ -89,15 +98,20 @@ func (l *List) replace(stamp Stamp, shards map[int]quota.BlockShard) {
 	for i, s := range shards {
 		l.shards[i] = s
 	}
-	count := 0
+	var c Contents
 	l.index = l.index.With(func(yield func(quota.Block) bool) {
 		for i := range l.shards {
 			for _, b := range l.shards[i].Blocks {
-				if count++; !yield(b) {
+				if rules.IsShadowSwitch(b.Key) {
+					c.ShadowSwitches = append(c.ShadowSwitches, b)
+					continue
+				}
+				if c.Count++; !yield(b) {
 					return
 				}
 			}
 		}
 	})
-	l.use(l.index, count)
+	c.Blocks = l.index
+	l.use(c)
 }

@@ -29,13 +29,15 @@ type metrics struct {
 	prefetched prometheus.Counter
 	waited     prometheus.Counter
 	unknown    prometheus.Counter
-	unmatched  *prometheus.CounterVec
-	config     prometheus.Gauge
-	first      prometheus.Gauge
-	deadline   prometheus.Gauge
-	ready      prometheus.Gauge
-	blocks     prometheus.Gauge
-	remote     *prometheus.CounterVec
+	// hasShadowSetting is Config.ShadowMode, under which a decision counts as if it were enforced.
+	hasShadowSetting bool
+	unmatched        *prometheus.CounterVec
+	config           prometheus.Gauge
+	first            prometheus.Gauge
+	deadline         prometheus.Gauge
+	ready            prometheus.Gauge
+	blocks           prometheus.Gauge
+	remote           *prometheus.CounterVec
 
 	// series caches the counters of decisions, because looking them up by labels would take longer
 	// than the rest of a decision. admissions caches the most frequent ones: admissions by rules in
@@ -70,7 +72,8 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			decisions: prometheus.NewCounterVec(prometheus.CounterOpts{
 				Name: "quorate_decisions_total",
 				Help: "Decisions, one per descriptor, by rule (none: no rule matched), decision (ok, over, shadow: " +
-					"a shadow rule would have denied) and reason. The value label is empty unless the rule sets " +
+					"only shadow mode of the rule or its domain has admitted it) and reason. " +
+					"The value label is empty unless the rule sets " +
 					"detailed_metric or value_to_metric; values beyond 100 per rule or 10,000 in total are " +
 					"reported as other. Denials with lease_empty while other regions are idle mean that leases " +
 					"follow demand too slowly.",
@@ -225,7 +228,7 @@ func (m *metrics) decided(req *enforce.Request, d *enforce.Decision, err error, 
 				continue
 			}
 		}
-		c := m.counter(s, req.Descriptors[i].Entries)
+		c := m.counter(s, req.Descriptors[i].Entries, d.Shadowed && !m.hasShadowSetting)
 		if cached != nil {
 			cached.Store(&c)
 		}
@@ -246,14 +249,15 @@ func (u *admissionCounters) of(s *enforce.Status) *atomic.Pointer[prometheus.Cou
 	return nil
 }
 
-// counter returns the counter of decisions like s on a descriptor with these entries.
-func (m *metrics) counter(s *enforce.Status, entries []rules.Entry) prometheus.Counter {
+// counter returns the counter of decisions like s on a descriptor with these entries. isSwitched says that the
+// shadow switch of the domain has let the request pass.
+func (m *metrics) counter(s *enforce.Status, entries []rules.Entry, isSwitched bool) prometheus.Counter {
 	k := seriesKey{rule: s.Rule, decision: "ok", reason: s.Reason}
 	if s.Rule != nil {
 		k.value = m.values.of(s.Rule, entries)
 	}
 	switch {
-	case s.Shadowed:
+	case s.Shadowed, s.Over && isSwitched:
 		k.decision = "shadow"
 	case s.Over:
 		k.decision = "over"

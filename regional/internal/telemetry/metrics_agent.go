@@ -32,13 +32,30 @@ func registerAgentInfo(reg prometheus.Registerer, region string) {
 func registerShadowMode(reg prometheus.Registerer, enabled bool) {
 	gauge := prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "quorate_shadow_mode",
-		Help: "1 if this agent is in shadow mode (dry run) and admits every request, otherwise 0. " +
+		Help: "1 if this agent has the setting shadow_mode and admits every request, otherwise 0. " +
 			"After a rollout it should be 0 on all agents.",
 	})
 	if enabled {
 		gauge.Set(1)
 	}
 	reg.MustRegister(gauge)
+}
+
+var shadowSwitchDesc = prometheus.NewDesc("quorate_shadow_switch",
+	"1 for each domain that `quoratectl shadow on` has put into shadow mode (dry run) in this agent's region.",
+	[]string{"domain"}, nil)
+
+// shadowSwitchCollector reads the switches at each scrape, because a switch can expire.
+type shadowSwitchCollector struct{ enforcer *decider.Enforcer }
+
+// Describe implements prometheus.Collector.
+func (shadowSwitchCollector) Describe(descs chan<- *prometheus.Desc) { descs <- shadowSwitchDesc }
+
+// Collect implements prometheus.Collector.
+func (c shadowSwitchCollector) Collect(metrics chan<- prometheus.Metric) {
+	for _, domain := range c.enforcer.ShadowDomains() {
+		metrics <- prometheus.MustNewConstMetric(shadowSwitchDesc, prometheus.GaugeValue, 1, domain)
+	}
 }
 
 // registerClock exports the clock of the machine, which the agent may not follow.

@@ -76,6 +76,7 @@ func New(cfg Config) *Observer {
 		metrics: newMetrics(reg), registerer: reg,
 		log: cfg.Logger, denials: newDenialLog(cfg.Logger, cfg.DenialLog), unmatched: unmatchedLog{log: cfg.Logger},
 	}
+	o.metrics.hasShadowSetting = cfg.ShadowMode
 	if cfg.EnvoyproxyMetrics {
 		o.metrics.envoyproxy = newEnvoyproxyMetrics(reg, &o.metrics.values, cfg.NearLimitRatio)
 	}
@@ -95,6 +96,7 @@ func New(cfg Config) *Observer {
 func (o *Observer) Watch(e *decider.Enforcer) {
 	o.enforcer = e
 	registerUncounted(o.registerer, e)
+	o.registerer.MustRegister(shadowSwitchCollector{e})
 }
 
 func (o *Observer) rulesInForce() *rules.Set {

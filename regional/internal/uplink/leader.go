@@ -57,6 +57,9 @@ func (l *leader) Send(req quota.SyncRequest) error {
 	}
 	req.Age = time.Since(l.began)
 	req.ShadowMode = cfg.ShadowMode
+	if cfg.ShadowDomains != nil {
+		req.ShadowDomains = cfg.ShadowDomains()
+	}
 	if cfg.Obstacle != nil {
 		req.Obstacle = cfg.Obstacle()
 	}

@@ -86,6 +86,8 @@ type Config struct {
 	Time *agentloop.Clock
 	// ShadowMode is reported as quota.SyncRequest.ShadowMode.
 	ShadowMode bool
+	// ShadowDomains returns quota.SyncRequest.ShadowDomains. It may be nil.
+	ShadowDomains func() []string
 	// Access returns the same pointer until the report changes. It may be nil.
 	Access func() *quoratev1.AccessReport
 	// DryRun decides a request without charging it, as decider.Enforcer.Look does. It may be nil.

@@ -111,7 +111,7 @@ func leaderChecks(f Facts) []check {
 	all := []check{checkRegions(regions.GetRegions()), checkAgents(regions), checkRules(nodes, regions)}
 	all = append(all, checkCaution(regions.GetCaution())...)
 	all = append(all, checkHolds(regions.GetRegions())...)
-	all = append(all, checkShadowMode(regions.GetRegions())...)
+	all = append(all, checkShadowMode(regions.GetRegions(), regions.GetShadowSwitches()...)...)
 	all = append(all, checkForeignRedis(regions.GetRegions())...)
 	all = append(all, checkSplitRedis(regions.GetRegions())...)
 	all = append(all, checkLeftovers(regions.GetRegions())...)

@@ -5,15 +5,19 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/cmd/quoratectl/internal/limitview"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-// checkShadowMode names the agents in shadow mode. A whole region in it is a normal stage of a rollout, but a mixed
-// region gets a warning, because its limits seem to be enforced and are not. It returns nil if no agent reports the
-// mode.
-func checkShadowMode(regions []*quoratev1.Region) []check {
+// checkShadowMode names the domains and the agents in shadow mode. That is a normal stage of a rollout. But a region
+// in which only some agents have the setting gets a warning, because its limits seem to be enforced and are not. It
+// returns nil if nothing is in shadow mode.
+func checkShadowMode(regions []*quoratev1.Region, switches ...*quoratev1.ShadowSwitch) []check {
 	c := check{Check: "shadow mode", OK: true}
 	var found []string
+	for _, s := range limitview.ToShadowList(switches).Switches {
+		found = append(found, fmt.Sprintf("the limits of %s deny nobody %s", s.Domain, s.Extent()))
+	}
 	for _, r := range regions {
 		shadow := r.GetShadowAgents()
 		if len(shadow) == 0 {

@@ -80,6 +80,8 @@ type BlocksChange struct {
 	DryRun         bool     `json:"dry_run"`
 	Warnings       []string `json:"warnings"`
 	PendingRegions []string `json:"pending_regions"`
+	// ShadowAgentRegions have agents in shadow mode, at which a new block has no effect.
+	ShadowAgentRegions []string `json:"shadow_agent_regions,omitempty"`
 	// Rule is the rule whose bans were to be lifted.
 	Rule string `json:"rule,omitempty"`
 	// LiftedBans counts the bans that were lifted, and RemainingBans those that can still deny these clients.
@@ -126,11 +128,19 @@ func (r BlocksChange) Text(command string) string {
 	switch {
 	case r.DryRun:
 		return subject + "would be " + outcome + "; nothing was changed"
+	case len(r.ShadowAgentRegions) > 0:
+		return subject + outcome + ", but without effect at the agents in " + strings.Join(r.ShadowAgentRegions, ", ") +
+			" that have the setting shadow_mode. Blocks do deny under `quoratectl shadow on`, so use that instead"
 	case len(r.PendingRegions) > 0:
-		return subject + outcome + ", not yet in effect in " + strings.Join(r.PendingRegions,
-			", ") + ". No action is needed: a region catches up when it reaches the coordinators"
+		return subject + outcome + ", " + notYetIn(r.PendingRegions)
 	}
 	return subject + outcome + ", in effect in all regions"
+}
+
+// notYetIn says that some regions have not confirmed a change of the blocks or the shadow switches.
+func notYetIn(regions []string) string {
+	return "not yet in effect in " + strings.Join(regions, ", ") +
+		". No action is needed: a region catches up when it reaches the coordinators"
 }
 
 func formatBans(n int32) string {

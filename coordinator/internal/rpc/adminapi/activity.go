@@ -65,7 +65,7 @@ func (a adminService) Activity(ctx context.Context, req *quoratev1.ActivityReque
 		resp.Regions = append(resp.Regions, &quoratev1.RegionActivity{
 			Region: r.Name, Joined: r.Joined, AwayUs: int64(r.Away), KeepsUs: int64(r.Keeps), HeardUs: int64(r.Heard),
 			Agents: int64(r.Agents), Versions: r.Versions, AnswerUs: int64(r.Answer),
-			AdmittedPerS: r.AdmittedPerS, DeniedPerS: r.DeniedPerS, Away: r.WasAway,
+			AdmittedPerS: r.AdmittedPerS, DeniedPerS: r.DeniedPerS, Away: r.WasAway, ShadowDomains: r.ShadowDomains,
 		})
 	}
 	return resp, nil

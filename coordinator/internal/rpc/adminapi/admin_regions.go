@@ -41,6 +41,7 @@ func (a adminService) ListRegions(
 		resp.ConfigVersion = v.Ledger.Current().Version
 		resp.RulesVersion = new(v.Ledger.Current().RulesVersion)
 		resp.Caution = cautionOf(v, caller.Scope)
+		resp.ShadowSwitches = shadowSwitchesOf(v.Ledger.Blocks(), caller.Scope)
 		contacts := v.Term.Contacts(v.Now)
 		var holdsAwait []string
 		if books := v.Ledger.Books(); books != nil {

@@ -82,6 +82,7 @@ func (s blocksService) AddBlocks(ctx context.Context, req *quoratev1.AddBlocksRe
 			e.op.Add = e.addKey(e.op.Add, keys, keys[0], isNew)
 		}
 		e.resp.Warnings = lint.BlockDoubts(e.set, req.GetDomain(), all)
+		e.resp.ShadowAgentRegions = s.shadowAgentRegions()
 		if req.GetExtendOnly() {
 			e.extendOnly()
 		}
@@ -92,12 +93,8 @@ func (s blocksService) AddBlocks(ctx context.Context, req *quoratev1.AddBlocksRe
 // expiry returns when the requested blocks end, rounded up to a second of Unix time, or 0 for never. now is the
 // confirmed time.
 func (s blocksService) expiry(ctx context.Context, req *quoratev1.AddBlocksRequest, now quota.Micros) (int64, error) {
-	if seconds := req.GetForS(); seconds != 0 {
-		if seconds < 0 || seconds > maxBlockSeconds {
-			return 0, invalidField("for_s", "must be from 1 to %d; omit it to block indefinitely", maxBlockSeconds)
-		}
-		start, err := s.cfg.Clock.Start(ctx)
-		return int64((start+quota.Second-1)/quota.Second) + seconds, err
+	if req.GetForS() != 0 {
+		return s.expiryAfter(ctx, req.GetForS())
 	}
 	until := req.GetUntil()
 	if until == nil {
@@ -109,6 +106,18 @@ func (s blocksService) expiry(ctx context.Context, req *quoratev1.AddBlocksReque
 			rules.ErrBlock, rpc.WallClock())
 	}
 	return end, nil
+}
+
+// expiryAfter is expiry for a duration in seconds, where 0 is for ever.
+func (s blocksService) expiryAfter(ctx context.Context, seconds int64) (int64, error) {
+	if seconds == 0 {
+		return 0, nil
+	}
+	if seconds < 0 || seconds > maxBlockSeconds {
+		return 0, invalidField("for_s", "must be from 1 to %d; omit it for no end", maxBlockSeconds)
+	}
+	start, err := s.cfg.Clock.Start(ctx)
+	return int64((start+quota.Second-1)/quota.Second) + seconds, err
 }
 
 // unblockKeys returns every key under which a block of these entries may be stored, including one from before
@@ -165,7 +174,11 @@ func (e *blocksEdit) warnIfStillBlocked(domain string, all [][]rules.Entry) erro
 // change commits a change to the blocks, logs it, and waits for the regions to confirm it. The error is a gRPC status.
 func (s blocksService) change(ctx context.Context, verb string, req blocksRequest, fill func(*blocksEdit, [][]rules.Entry) error) (*quoratev1.BlocksChange, error) {
 	e := &blocksEdit{resp: &quoratev1.BlocksChange{}, seen: map[quota.Key]bool{}, pardoned: map[quota.Key]bool{}}
-	err := s.prepare(ctx, req, e)
+	err := s.prepare(ctx, req.GetReason(), e)
+	if keys := len(req.GetKeys()); err == nil && keys > ledger.MaxBlocks {
+		err = fmt.Errorf("%w: the request has %d keys, but at most %d can be blocked", ledger.ErrBlocks, keys,
+			ledger.MaxBlocks)
+	}
 	if err == nil {
 		var all [][]rules.Entry
 		for _, k := range req.GetKeys() {
@@ -197,8 +210,8 @@ func (s blocksService) change(ctx context.Context, verb string, req blocksReques
 	return e.resp, nil
 }
 
-// prepare validates a request, and fills in everything in e except its keys.
-func (s blocksService) prepare(ctx context.Context, req blocksRequest, e *blocksEdit) (err error) {
+// prepare fills in everything in e except its keys.
+func (s blocksService) prepare(ctx context.Context, reason string, e *blocksEdit) (err error) {
 	if err := s.node.Read(ctx, func(v rpc.View) {
 		e.set = v.Ledger.Current().Rules()
 		e.before = v.Ledger.Blocks()
@@ -210,20 +223,14 @@ func (s blocksService) prepare(ctx context.Context, req blocksRequest, e *blocks
 	}); err != nil {
 		return err
 	}
-	keys := len(req.GetKeys())
-	reason := utf8.RuneCountInString(req.GetReason())
-	switch {
-	case keys > ledger.MaxBlocks:
-		return fmt.Errorf("%w: the request has %d keys, but at most %d can be blocked", ledger.ErrBlocks, keys,
-			ledger.MaxBlocks)
-	case reason > maxBlockReason:
-		return invalidField("reason", "has %d characters; the maximum is %d", reason, maxBlockReason)
+	if n := utf8.RuneCountInString(reason); n > maxBlockReason {
+		return invalidField("reason", "has %d characters; the maximum is %d", n, maxBlockReason)
 	}
 	e.op.Now, err = s.cfg.Clock.Now(ctx)
 	if err != nil {
 		return err
 	}
-	e.op.Origin, err = s.origin(ctx, "", req.GetReason())
+	e.op.Origin, err = s.origin(ctx, "", reason)
 	return err
 }
 

@@ -76,7 +76,7 @@ func firstBlocks(blocks iter.Seq[ledger.Block], after quota.Key, wanted func(quo
 func blockFilter(
 	req *quoratev1.ListBlocksRequest, set *rules.Set, blocks ledger.Blocks, now quota.Micros,
 ) func(quota.Key) bool {
-	isOfKind := func(k quota.Key) bool { return !req.GetOnlyBans() || rules.IsBan(k) }
+	isOfKind := func(k quota.Key) bool { return rules.IsBan(k) || !req.GetOnlyBans() && !rules.IsShadowSwitch(k) }
 	if len(req.GetEntries())+len(req.GetKeys()) > 0 {
 		found := blocksOfClient(req, set, blocks, now)
 		return func(k quota.Key) bool { return found[k] && isOfKind(k) }

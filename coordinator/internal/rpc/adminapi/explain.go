@@ -57,8 +57,13 @@ func (a adminService) Explain(ctx context.Context, req *quoratev1.ExplainRequest
 	if err != nil {
 		return nil, err
 	}
+	domain := req.GetDomain()
 	if key != "" {
 		x.findRequestOfKey(key)
+		domain = rpc.DomainOfKey(req.GetKey())
+	}
+	if domain != "" {
+		x.resp.ShadowSwitches = shadowSwitchesOf(x.blocks, domain)
 	}
 	if len(entries) > 0 {
 		x.addDenials(req.GetDomain(), entries)

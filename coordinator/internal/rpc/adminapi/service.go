@@ -5,6 +5,7 @@ package adminapi
 
 import (
 	"log/slog"
+	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
@@ -45,6 +46,10 @@ type Service struct {
 	streams   *agentapi.Streams
 	feed      *agentapi.BlockFeed
 	offenders *agentapi.Offenders
+
+	// shadowEdit is held from reading the shadow switches until their change is committed. Otherwise two regions that
+	// go live at once would each give the other a copy of the switch for all regions.
+	shadowEdit sync.Mutex
 }
 
 // New returns the services, and registers their metrics. They show what agents have reported, and send them questions.
@@ -76,4 +81,5 @@ func (s *Service) Register(server grpc.ServiceRegistrar) {
 	quoratev1.RegisterHeldRulesServer(server, heldRulesService{Service: s})
 	quoratev1.RegisterResetsServer(server, resetsService{Service: s})
 	quoratev1.RegisterBlocksServer(server, blocksService{Service: s})
+	quoratev1.RegisterShadowServer(server, shadowService{Service: s})
 }

@@ -46,6 +46,8 @@ var callers = map[string][]identity.Role{
 	quoratev1.Blocks_RemoveBlocks_FullMethodName: support,
 	quoratev1.Blocks_ListBlocks_FullMethodName:   readers,
 
+	quoratev1.Shadow_SetShadow_FullMethodName: operators,
+
 	quoratev1.HeldRules_AcceptRules_FullMethodName: operators,
 
 	quoratev1.Admin_ApplyRules_FullMethodName:   operators,

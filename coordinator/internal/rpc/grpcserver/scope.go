@@ -68,6 +68,7 @@ var scopeRules = map[string]scopeRule{
 	v1.Admin_Explain_FullMethodName:             ownDomain,
 	v1.Blocks_AddBlocks_FullMethodName:          ownDomain,
 	v1.Blocks_RemoveBlocks_FullMethodName:       ownDomain,
+	v1.Shadow_SetShadow_FullMethodName:          ownDomain,
 	v1.Accounts_ListUsage_FullMethodName:        ownDomain,
 	v1.Customers_SetCustomer_FullMethodName:     ownDomain,
 	v1.Customers_GetCustomer_FullMethodName:     ownDomain,

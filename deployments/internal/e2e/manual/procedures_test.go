@@ -92,7 +92,9 @@ var partsOfPages = map[string][]string{
 	"cluster": {"cluster", "Replace a node", "Rolling restarts", "Regions", "Backups"},
 	"upgrade": {"cluster", "Upgrade"},
 	"nodes":   {"cluster", "Add, remove and move nodes", "Start again without a backup"},
-	"operate": {"operate", "Monitoring", "See who is throttled", "Change rules", "Roll back"},
+	"operate": {
+		"operate", "Monitoring", "See who is throttled", "Change rules", "Roll back", "Turn enforcement off in an emergency",
+	},
 	"one-customer": {
 		"operate", "Raise a customer's limit", "Raise a limit temporarily", "Reset a customer's usage", "Block a key",
 	},

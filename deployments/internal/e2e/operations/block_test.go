@@ -3,6 +3,7 @@ package operations
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
@@ -23,6 +24,19 @@ func TestABlockReachesARegionAfterItsPartition(t *testing.T) {
 	harness.Await(t, "ap denies ann", func() error {
 		if have := d.AP.Check(t, "domain=shop&user=ann"); have.Status != http.StatusTooManyRequests {
 			return fmt.Errorf("have %d", have.Status)
+		}
+		return nil
+	})
+}
+
+func TestABlockSaysThatAgentsInShadowModeIgnoreIt(t *testing.T) {
+	t.Parallel()
+	const rules = `{domain: shop, descriptors: [{key: user, rate_limit: {unlimited: true}}]}`
+	d := harness.Start(t, rules, harness.PatientRedis, "--shadow-mode")
+	harness.Await(t, "the command names the regions", func() error {
+		have := d.Ctl(t, "block", "--domain", "shop", "user=ann")
+		if !strings.Contains(have, "without effect at the agents in ap, eu, us") {
+			return fmt.Errorf("have %s", have)
 		}
 		return nil
 	})

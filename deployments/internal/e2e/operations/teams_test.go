@@ -55,6 +55,12 @@ func TestTeamsShareACluster(t *testing.T) {
 }
 
 func (c *sharedCluster) testCommands(t *testing.T) {
+	const otherTeam = "operator/eg/ci"
+	wantText(t, c.run(otherTeam, "shadow on --domain eg --reason zoe", ""), "exit 0")
+	wantText(t, c.run(teamCI, "shadow", ""), "exit 0", "shadow mode is off")
+	wantText(t, c.run("reader/all", "shadow", ""), "exit 0", otherTeam, "zoe")
+	wantText(t, c.run("reader/all", "shadow off --domain eg", ""), "exit 5")
+	wantText(t, c.run(otherTeam, "shadow off --domain eg", ""), "exit 0")
 	for _, command := range []string{"blocks", "limits ls", "customers ls --domain eg/http"} {
 		wantText(t, c.run(teamCI, command, ""), "exit 0", "ann", "!zoe")
 	}
@@ -62,7 +68,7 @@ func (c *sharedCluster) testCommands(t *testing.T) {
 		wantText(t, c.run(teamCI, command+" -o json", ""), "exit 0", "!zoe")
 	}
 	for _, command := range []string{
-		"rules apply -", "rules rollback 1 --domain eg", "usage --domain eg", "regions add ap",
+		"rules apply -", "rules rollback 1 --domain eg", "usage --domain eg", "regions add ap", "shadow on --domain eg",
 		"cluster backup " + filepath.Join(c.Dir, "backup.json"),
 	} {
 		wantText(t, c.run(teamCI, command, teamRules("eg")), "exit 5", "domain eg/http")

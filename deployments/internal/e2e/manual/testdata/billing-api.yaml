@@ -54,6 +54,7 @@ meanings:
   BlocksChange.changed: How many keys the call has blocked or unblocked.
   BlocksChange.unchanged: How many were blocked or unblocked already.
   BlocksChange.warnings: Why the change may not do what was meant.
+  BlocksChange.shadow_agent_regions: The regions in which a new block has no effect, because agents have `shadow_mode`.
   BlocksChange.pending_regions: >-
     The regions that have not confirmed the change. They follow when they reach the coordinators.
   Correction.period_start: When the closed period began.

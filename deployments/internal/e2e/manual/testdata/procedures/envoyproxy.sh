@@ -115,26 +115,8 @@ admitted() {
 }
 is_admitted() { test "$(admitted "$@")" = "$3"; }
 
-# shadow_regions COUNT succeeds if doctor finds that many regions in shadow mode, and no mixed one.
-shadow_regions() {
-  local line=$(quoratectl doctor | grep shadow)
-  [[ $line = *' ok '* && $(grep -o 'denies nothing' <<<"$line" | wc -l) = "$1" ]]
-}
-
-#@ ## 2. Put the agents
+#@ ## 2. Turn shadow mode on
 await_rules
-
-#@ Check that you have missed none
-restart_agents() {
-  local name
-  for name; do
-    on $name systemctl restart quorate-agent
-    await_ready $name
-  done
-}
-restart_agents {us,eu}-{1,2}
-await shadow_regions 2
-for region in us eu; do await says "mode ($region-1-[a-z0-9]*, $region-2-[a-z0-9]*)" quoratectl doctor; done
 
 #@ Roll this out in every region
 for region in us eu; do start_envoy $region old-filter.yml new-filter.yml; done
@@ -145,10 +127,6 @@ is_admitted eu globex 35 || fail 'eu denies in shadow mode'
 is_admitted us acme 30 || fail 'us denies below the limit'
 await says 'globex.*[1-9][0-9]* (shadow)' quoratectl top
 await says acme quoratectl top
-
-#@ `doctor` must no longer name
-restart_agents us-{1,2}
-await shadow_regions 1
 
 #@ Send a request as globex
 echo '    enable_x_ratelimit_headers: DRAFT_VERSION_03' | cat new-filter.yml - >only-filter.yml
@@ -164,7 +142,6 @@ have=$(admitted us initech 200)
 start_envoy us old-filter.yml new-filter.yml
 
 #@ END
-restart_agents us-{1,2}
 # The old service limits us again, and quorate denies nothing.
-await shadow_regions 2
+await says 'edge deny nobody in us' quoratectl doctor
 await is_admitted us initech 10
