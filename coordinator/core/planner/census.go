@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -119,12 +120,9 @@ func (t *Term) Caution(now quota.Micros, l *ledger.Ledger) Caution {
 	}
 	lostIn, isLost := l.LostRecords()
 	for _, lr := range l.Unscanned() {
-		obstacle := t.regions[lr.Name].scanObstacle(now)
-		_, isDue := l.ScanDue(lr)
-		switch {
-		case obstacle != "":
-			c.Reason = obstacle
-		case isDue || !isLost:
+		obstacle, mayEndSoon := t.regions[lr.Name].scanObstacle(now)
+		c.Reason = cmp.Or(obstacle, c.Reason)
+		if _, isDue := l.ScanDue(lr); (obstacle == "" || mayEndSoon) && (isDue || !isLost) {
 			c.Awaited = append(c.Awaited, lr.Name)
 		}
 	}
@@ -152,17 +150,18 @@ func (t *Term) lackCensus(l *ledger.Ledger) (names []string) {
 	return names
 }
 
-// scanObstacle says why a region cannot scan its store, or returns "". r may be nil.
-func (r *region) scanObstacle(now quota.Micros) string {
+// scanObstacle says why a region cannot scan its store, or returns "". r may be nil. mayEndSoon is set if the store is
+// unavailable, which one slow answer can cause.
+func (r *region) scanObstacle(now quota.Micros) (obstacle string, mayEndSoon bool) {
 	switch {
 	case r == nil:
-		return ""
+		return "", false
 	case now-r.storeAwayAt < storeAwayAge:
-		return fmt.Sprintf("the Redis of region %s is unavailable", r.name)
+		return fmt.Sprintf("the Redis of region %s is unavailable", r.name), true
 	case !r.reachable(now):
-		return fmt.Sprintf("region %s is not connected", r.name)
+		return fmt.Sprintf("region %s is not connected", r.name), false
 	case r.scanner.problem != "":
-		return fmt.Sprintf("region %s cannot list its keys: %s", r.name, r.scanner.problem)
+		return fmt.Sprintf("region %s cannot list its keys: %s", r.name, r.scanner.problem), false
 	}
-	return ""
+	return "", false
 }

@@ -8,7 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+
 	"github.com/quorate/quorate/deployments/internal/e2e/harness"
+	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
@@ -31,7 +35,8 @@ func hourlyForUsersAndTeams(limit int) string {
 	return fmt.Sprintf(`domain: shop
 descriptors:
 - {key: user, rate_limit: {unit: hour, requests_per_unit: %[1]d, quota: {enforcement: strict}}}
-- {key: team, rate_limit: {unit: hour, requests_per_unit: %[1]d, quota: {enforcement: strict, algorithm: fixed_window}}}
+- {key: team, rate_limit: {unit: hour, requests_per_unit: %[1]d,
+    quota: {enforcement: strict, algorithm: fixed_window, standing_share: 0.9}}}
 `, limit)
 }
 
@@ -82,17 +87,13 @@ func (d *operatorsDay) setLimit(limit int) string {
 }
 
 // judge lets all kinds of clients ask after a command. On a slow machine, the command may have warned that it is not in
-// effect yet, and only then may a new client have to try again.
+// effect yet, and only then do they wait.
 func (d *operatorsDay) judge(step, warnings string) {
 	d.t.Helper()
-	harness.Await(d.t, "new clients get their standing shares after "+step, func() error {
-		denials := d.denialsOfNewClients()
-		if denials > 0 && strings.Contains(warnings, "can deny too much") {
-			return fmt.Errorf("%d are denied", denials)
-		}
-		d.wrongDenials += denials
-		return nil
-	})
+	if strings.Contains(warnings, notInEffect) {
+		d.awaitCensus()
+	}
+	d.wrongDenials += d.denialsOfNewClients()
 	d.awaitWholeLimit(d.newClient("user"))
 	d.awaitWholeLimit(d.newClient("team"))
 	if !d.admits(d.US, "user=steady", 1) {
@@ -105,6 +106,23 @@ func (d *operatorsDay) judge(step, warnings string) {
 	if d.wrongDenials > 0 || d.admitted > bound {
 		d.t.FailNow()
 	}
+}
+
+// notInEffect is part of a command's warning that there has been no census yet.
+const notInEffect = "can deny too much"
+
+func (d *operatorsDay) awaitCensus() {
+	d.t.Helper()
+	conn, err := grpc.NewClient(d.Endpoints, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	harness.Must(d.t, err)
+	defer conn.Close()
+	harness.Await(d.t, "the census is in effect", func() error {
+		regions, err := quoratev1.NewAdminClient(conn).ListRegions(d.t.Context(), &quoratev1.ListRegionsRequest{})
+		if caution := regions.GetCaution(); caution != nil {
+			return fmt.Errorf("have %v", caution)
+		}
+		return err
+	})
 }
 
 // denialsOfNewClients asks each region for a fifth of the limit, which fits every standing share of the day.
@@ -194,4 +212,17 @@ func TestACommandSaysWhichLimitsStayShort(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// The operator stops the region's agents as soon as the command returns.
+func TestADrainWaitsForARedisThatStalls(t *testing.T) {
+	t.Parallel()
+	d := beginDay(t, 300)
+	_, err := d.EU.Redis.Do("CLIENT", "PAUSE", "4000")
+	harness.Must(t, err)
+	if have := d.command("regions", "drain", "eu", "--wait", "3m"); strings.Contains(have, notInEffect) {
+		t.Errorf("the drain warns:\n%s", have)
+	}
+	d.EU.Stop(t)
+	d.awaitWholeLimit(d.newClient("user"))
 }
