@@ -32,18 +32,6 @@ func (l *Limit) LateDebt() quota.Tokens {
 	return quota.Whole(uint64(l.RequestsPerUnit))
 }
 
-// CapsDebt reports whether a budget is charged a spent cost only down to its SpentDebt, or to its LateDebt if the cost
-// is declared as spent. Otherwise these stand for the largest amount, and the cost counts in full.
-func (l *Limit) CapsDebt(isDeclared bool) bool {
-	switch {
-	case l.MaxDebt > 0:
-		return true
-	case isDeclared, l.CostsAfter():
-		return false
-	}
-	return l.CountsDenied || !l.InFixedWindows() && !l.prepaid
-}
-
 // costs parses the `costs` field.
 func (b *builder) costs(fields strictyaml.Fields) costTiming {
 	if i, ok := b.since(quota.TeamsVersion, fields.Get("costs")).Word(costsNames, false); ok {

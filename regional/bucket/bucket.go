@@ -79,8 +79,6 @@ type Ask struct {
 	Debt quota.Tokens
 	// Settle says that Cost is already spent. It is charged whatever the level is, down to -Debt.
 	Settle bool
-	// Uncapped says that a budget is charged all of a spent cost, even beyond Debt. Buckets ignore it.
-	Uncapped bool
 	// Prefetch is how many tokens to prefetch, in addition to Cost. The store may give fewer. It
 	// gives none if it admits none of the requests of the call.
 	Prefetch quota.Tokens

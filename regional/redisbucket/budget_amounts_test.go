@@ -12,7 +12,7 @@ const billion = 1_000_000_000 * quota.Token
 
 // lateCost is an unchecked cost of ann.
 func lateCost(cost quota.Tokens) usage.Check {
-	return usage.Check{Key: "ann", Class: "c", Cost: cost, Limit: billion, Uncapped: true, Made: 1}
+	return usage.Check{Key: "ann", Class: "c", Cost: cost, Limit: billion, Treatment: usage.Uncapped, Made: 1}
 }
 
 // sumsOf adds up the sealed entries by their plan and their time of expiry, which are all that the keys have.
@@ -35,7 +35,7 @@ func TestABatchHasAllOfManyBillions(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(a *usage.Check, i int){
 		"late costs":  func(*usage.Check, int) {},
-		"a meter":     func(a *usage.Check, _ int) { a.Meter = true },
+		"a meter":     func(a *usage.Check, _ int) { a.Treatment = usage.Metered },
 		"refunds":     func(a *usage.Check, _ int) { a.Cost = -a.Cost },
 		"holds":       func(a *usage.Check, _ int) { a.Until = day },
 		"a downgrade": func(a *usage.Check, i int) { a.Chosen = quota.Tokens(2 - i/5) },
@@ -89,7 +89,9 @@ func TestOnlyACapStopsALateCost(t *testing.T) {
 	answerWithHint(t, s.budgets, 1, usage.Hint{Key: "ann", Used: quota.MaxTokens, Lasts: day, Next: day}, func() {})
 	for isUncapped, want := range map[bool]quota.Tokens{true: 0, false: billion} {
 		a := lateCost(billion)
-		a.Uncapped = isUncapped
+		if !isUncapped {
+			a.Treatment = usage.Capped
+		}
 		a.MaxUsed = quota.MaxTokens
 		if v := mustTake(t, s.Budgets(), a)[0]; v.Uncharged != want {
 			t.Errorf("uncapped %t: %v are not charged, want %v", isUncapped, v.Uncharged, want)

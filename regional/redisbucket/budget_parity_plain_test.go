@@ -14,7 +14,7 @@ import (
 // perhapsPlain mostly allows an ask to be logged, if a reporter would.
 func (w *lineTwins) perhapsPlain(a usage.Check) usage.Check {
 	spends := 0 < a.Cost && a.Cost <= a.Need
-	if spends && a.Made != 0 && !a.Settles && a.Until == 0 && a.WriteID.IsZero() {
+	if spends && a.Made != 0 && !a.Purpose.IsFollowUp() && a.Until == 0 && a.WriteID.IsZero() {
 		a.MayLog = pick(w, "may log", true, true, true, false)
 		a.Expires = pick(w, "window", 32*day, 32*day, 10*minute, 0)
 		a.Fallback.WindowEnd = twinsBegin + pick(w, "window end", 10*minute, day)

@@ -118,7 +118,7 @@ func (r *planRegion) serve() {
 		if r.reserves {
 			a.Cost = -quota.Token
 			a.Need = 0
-			a.Settles = true
+			a.Purpose = usage.Adjustment
 			r.call(customers, a)
 		}
 	}
@@ -138,7 +138,7 @@ func (r *planRegion) call(customers []uint64, a usage.Check) {
 			a.WriteID = usage.WriteID{Series: 1 << 63, Number: r.writeIDs}
 		}
 		t := both(r.state, ask(planKey(customer, "minute"), 1, share), a)
-		if a.Settles {
+		if a.Purpose.IsFollowUp() {
 			t.Asks = nil
 		}
 		g := lastGroup[customer]

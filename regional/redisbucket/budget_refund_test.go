@@ -42,7 +42,7 @@ func TestARefundFreesNoMoreThanIsKnownToBeUsed(t *testing.T) {
 	} {
 		take := func(cost quota.Tokens) bool {
 			verdicts, err := s.budgets.Take(t.Context(), []usage.Check{{
-				Key: key, Class: "plan", LocalFirst: true, Limit: tc.limit, Made: 1, Reserved: true,
+				Key: key, Class: "plan", LocalFirst: true, Limit: tc.limit, Made: 1, Purpose: usage.Settlement,
 				Cost: cost, Need: max(0, cost),
 			}})
 			if err != nil {

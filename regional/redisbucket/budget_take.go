@@ -35,7 +35,9 @@ func (b *budgetStore) refund(ctx context.Context, s allowance.Stray) error {
 	var refunds []usage.Check
 	for i, tokens := range net {
 		a := &s.Checks[i]
-		refunds = append(refunds, usage.Check{Key: a.Key, Class: a.Class, Cost: -tokens, Uncapped: true, Made: a.Made})
+		refunds = append(refunds, usage.Check{
+			Key: a.Key, Class: a.Class, Cost: -tokens, Treatment: usage.Uncapped, Made: a.Made,
+		})
 	}
 	_, err = b.s.Take(ctx, enforce.Take{Budgets: refunds, Patient: true})
 	return err

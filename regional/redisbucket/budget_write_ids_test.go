@@ -207,7 +207,7 @@ func TestWriteIDsAreChunked(t *testing.T) {
 	var stored []uint64
 	var series uint64
 	for range 150 {
-		reserve := usage.Check{Key: "ann#day", Cost: 1, MaxUsed: 1000, Made: 1, Reserves: true}
+		reserve := usage.Check{Key: "ann#day", Cost: 1, MaxUsed: 1000, Made: 1, Purpose: usage.Reservation}
 		asks := []usage.Check{reserve, reserve} // the second one leaves a gap, like a denied request
 		reporter.Prepare(0, asks)
 		mustTake(t, r.store.budgets, asks[0])

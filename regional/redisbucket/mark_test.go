@@ -57,7 +57,7 @@ func settlementOf(st bucket.State, m enforce.Mark, hasRate, hasBudget bool) enfo
 		t.Asks = []bucket.Ask{rate}
 	}
 	if hasBudget {
-		t.Budgets = []usage.Check{{Key: "ann", Class: "c", Cost: 3, MaxUsed: 1000, Settles: true}}
+		t.Budgets = []usage.Check{{Key: "ann", Class: "c", Cost: 3, MaxUsed: 1000, Purpose: usage.Adjustment}}
 	}
 	return t
 }
@@ -135,7 +135,7 @@ func TestTheReceiptSaysWhetherAMarkIsWritten(t *testing.T) {
 	s := openAt(t, p.url(), nil)
 	request := of(connected(t, s), ask("ann", 0, tenADay)) // the proxy swallows only calls on buckets
 	request.Mark = enforce.Mark{Name: "call", Value: "first", Partition: enforce.SharedMark}
-	request.Budgets = []usage.Check{{Key: "ann", Class: "c", Cost: -3, MaxUsed: 1000, Made: 1, Settles: true}}
+	request.Budgets = []usage.Check{{Key: "ann", Class: "c", Cost: -3, MaxUsed: 1000, Made: 1, Purpose: usage.Adjustment}}
 	for _, want := range [][]quota.Tokens{{-3}, nil} {
 		p.swallow.Store(true)
 		res, err := s.Take(t.Context(), request)

@@ -6,8 +6,8 @@ var amountMutants = []Mutant{{
 	Breaks: "A cost without a cap is charged only until the period's usage reaches 9 billion.",
 	Edits: []Edit{{
 		File: "regional/core/allowance/lines.go",
-		Old:  "case a.IsUnchecked() && !a.Uncapped:\n",
-		New:  "case a.IsUnchecked():\nif a.Uncapped {\ncopied := *a\na = &copied\na.MaxUsed = quota.MaxTokens\n}\n",
+		Old:  "case a.IsUnchecked() && a.Treatment == usage.Capped:\n",
+		New:  "case a.IsUnchecked():\nif a.Treatment != usage.Capped {\ncopied := *a\na = &copied\na.MaxUsed = quota.MaxTokens\n}\n",
 	}},
 }, {
 	Name:   "full-entry-drops-costs",

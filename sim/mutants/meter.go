@@ -21,9 +21,9 @@ var meterMutants = []Mutant{{
 	Name:   "final-cost-charged-and-refunded",
 	Breaks: "A final cost without an answer is charged again in memory, so the meter depends on a refund.",
 	Edits: []Edit{{
-		File: "regional/core/decider/budgets.go",
-		Old:  "= t.isFinalCost(b.item)",
-		New:  "= false",
+		File: "regional/core/decider/purpose.go",
+		Old:  "case t.isFinalCost(c, q):",
+		New:  "case false:",
 	}},
 	Test: Test{"regional/core/decider", "TestAFinalCostWithoutAnAnswerIsNeverBookedTwice"},
 }, {
@@ -40,8 +40,8 @@ var meterMutants = []Mutant{{
 	Breaks: "The cost that a settlement adds is lost with the data of Redis.",
 	Edits: []Edit{{
 		File: "regional/core/allowance/reporter_tickets.go",
-		Old:  "(a.Reserves || a.Reserved)",
-		New:  "a.Reserves",
+		Old:  "a.Purpose.IsReserved()",
+		New:  "a.Purpose == usage.Reservation",
 	}},
 }, {
 	Name:   "handover-drops-the-estimate",

@@ -236,7 +236,7 @@ func TestAStrictBudgetHoldsALateEntryWithANewerSettlement(t *testing.T) {
 			w.pass(2 * quota.Second)
 
 			request := usage.Check{Key: lateKey, Made: renewed - 20*quota.Second}
-			settlement := usage.Check{Key: lateKey, Made: renewed + tc.reserved, Settles: true}
+			settlement := usage.Check{Key: lateKey, Made: renewed + tc.reserved, Purpose: usage.Adjustment}
 			added := []usage.Entry{request.Entry(tokens(30)), settlement.Entry(tokens(400))}
 			if tc.isSettlementFirst {
 				slices.Reverse(added)

@@ -27,7 +27,7 @@ func (s *site) holdFor(estimate int, lasts quota.Micros) (settle func(cost int))
 		release := hold
 		release.Cost = -hold.Cost
 		release.Need = 0
-		release.Settles = true
+		release.Purpose = usage.Adjustment
 		final := release
 		final.Cost = tokens(cost)
 		final.Until = 0

@@ -52,12 +52,12 @@ func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w, eu := prepaidWorld(t, path.settings)
 			large := w.askUnder("pro", 3000)
-			large.Reserves = true
+			large.Purpose = usage.Reservation
 			refund := w.askUnder("pro", -500)
-			refund.Settles = true
+			refund.Purpose = usage.Adjustment
 			w.pass(step)
 			small := w.askUnder("free", 7)
-			small.Reserves = true
+			small.Purpose = usage.Reservation
 			for _, a := range []usage.Check{large, small, refund} {
 				if o := path.decide(eu, a); !o.Fits {
 					t.Fatalf("%v is denied: %+v", a.Cost, o)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -105,8 +106,7 @@ func TestALocalFirstRegionSpendsNoRefundThatTheBooksWithhold(t *testing.T) {
 				us.spend(tc.underPro, tc.underPro, customer("plan=pro,user=ann")...)
 			}
 			refund := x.askIn("us", -1)
-			refund.Reserved = true
-			refund.Settles = true
+			refund.Purpose = usage.Settlement
 			x.pass(quota.Second)
 			if tc.topUp != 0 {
 				x.amend(Change{Key: refund.Key, ID: "second", TopUp: tokens(tc.topUp)})

@@ -74,8 +74,7 @@ func TestTheFallbackKnowsWhatAPlanWithOverageHasSeen(t *testing.T) {
 		eu.cut = true
 		overage := w.planAsk(10, "ann")
 		overage.Need = 0
-		overage.Uncapped = true
-		overage.Meter = true
+		overage.Treatment = usage.Metered
 		eu.take(overage)
 		eu.wantHeadroom(name, denying, 15)
 	}

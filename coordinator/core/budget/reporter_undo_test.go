@@ -14,9 +14,7 @@ func TestAStoppingAgentWaivesAFinalCostThatMayYetRun(t *testing.T) {
 	waived := 0
 	eu.reporter.Config.Waived = func(entries int) { waived += entries }
 	cost := w.check(100, user("ann"))
-	cost.Settles = true
-	cost.Reserved = true
-	cost.Final = true
+	cost.Purpose = usage.FinalCost
 	checks := []usage.Check{cost}
 	eu.reporter.Prepare(w.now, checks)
 	pending := func(context.Context) ([]quota.Tokens, error) { return nil, allowance.ErrPending }

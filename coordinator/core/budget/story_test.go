@@ -180,7 +180,7 @@ func (p *play) request(verb string, args []string) {
 	case "settle":
 		a := w.check(p.number(args[2]), customer(args[1])...)
 		a.Made = p.held[args[3]]
-		a.Settles = true
+		a.Purpose = usage.Adjustment
 		a.Need = 0
 		w.site(args[0]).take(a)
 	case "spend":

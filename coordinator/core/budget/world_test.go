@@ -315,7 +315,7 @@ func (w *world) check(cost int, entries ...rules.Entry) usage.Check {
 	l := &rule.Limits[0]
 	a := usage.Check{
 		Key: quota.Key(rule.AppendBudgetKey(nil, "shop", entries, 0)), Class: l.Class(), Cost: tokens(cost), Need: tokens(max(0, cost)),
-		Limit: l.Burst, Uncapped: true, Expires: l.LongestWindow() + l.LongestWindow()/50,
+		Limit: l.Burst, Treatment: usage.Uncapped, Expires: l.LongestWindow() + l.LongestWindow()/50,
 	}
 	a.LocalFirst = l.IsLocalFirstBudget()
 	if a.LocalFirst && l.InFixedWindows() {
@@ -330,7 +330,7 @@ func (w *world) check(cost int, entries ...rules.Entry) usage.Check {
 	if l.ServesOverage() {
 		a.Chosen = l.Burst
 		a.Need = 0
-		a.Meter = true
+		a.Treatment = usage.Metered
 	}
 	if w.cfg.Cluster >= quota.EnforcementVersion {
 		a.Made = began + w.now

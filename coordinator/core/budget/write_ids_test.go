@@ -35,10 +35,9 @@ func (s *site) decide(a usage.Check) allowance.Outcome {
 // reservation returns the checks of a call that reserves 4,000, and costs 100.
 func (w *world) reservation() (reserve, refund usage.Check) {
 	reserve = w.check(4000, user("ann"))
-	reserve.Reserves = true
+	reserve.Purpose = usage.Reservation
 	refund = w.check(-3900, user("ann"))
-	refund.Settles = true
-	refund.Reserved = true
+	refund.Purpose = usage.Settlement
 	return reserve, refund
 }
 
@@ -321,8 +320,7 @@ func TestWriteIDSetsEqualPlainSets(t *testing.T) {
 func TestTheCostThatASettlementAddsSurvivesALossOfData(t *testing.T) {
 	w, eu := writeIDWorld(t)
 	extra := w.check(300, user("ann"))
-	extra.Settles = true
-	extra.Reserved = true
+	extra.Purpose = usage.Settlement
 	eu.decide(extra)
 	eu.lines = new(allowance.Lines)
 	w.wantBilled(800)

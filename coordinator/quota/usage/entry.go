@@ -95,7 +95,7 @@ func (dated) hasWrongTimes(e Entry) bool {
 // Entry returns the entry for an amount that a check adds to its key.
 func (a *Check) Entry(net quota.Tokens) Entry {
 	e := Entry{Key: a.Key, Net: net, Chosen: a.Chosen, Plan: a.Plan, Made: a.Made, Until: a.Until}
-	if !a.Settles && net > 0 {
+	if !a.Purpose.IsFollowUp() && net > 0 {
 		e.Latest = a.Made
 	}
 	return e

@@ -51,15 +51,15 @@ type Check struct {
 	// Class selects the default allowance.
 	Class string
 	// Cost is what is charged. It is below 0 for a refund.
-	Cost quota.Tokens
+	Cost      quota.Tokens
+	Purpose   Purpose
+	Treatment Treatment
 	// Need is the headroom required to admit the check, usually Cost. With 0 nothing is checked: the check is a late cost,
 	// a refund or a meter's, or fails open. With quota.MaxTokens it never fits, which is how a budget fails closed.
 	Need quota.Tokens
-	// MaxUsed caps the usage that an unchecked cost can reach: with MaxUsed 2,000 and 1,900 used, only 100 of 300 are
-	// charged. If the customer's terms change Limit, MaxUsed shifts by the same amount.
+	// MaxUsed is the usage that an unchecked cost can reach if it is Capped: with MaxUsed 2,000 and 1,900 used, only 100
+	// of 300 are charged. If the customer's terms change Limit, MaxUsed shifts by the same amount.
 	MaxUsed quota.Tokens
-	// Uncapped says that an unchecked cost is charged in full, whatever has been used. MaxUsed is then ignored.
-	Uncapped bool
 	// Limit is the limit that the rules give the request, before the customer's terms.
 	Limit quota.Tokens
 	// Chosen and Plan are as in Entry.
@@ -69,15 +69,6 @@ type Check struct {
 	Until quota.Micros
 	// Made is the Unix time of the request, or of the one that it settles or refunds.
 	Made quota.Micros
-	// Settles says that the check only corrects an earlier request, and so chooses no plan.
-	Settles bool
-	// Reserved says that a settlement belongs to a reservation.
-	Reserved bool
-	// Final says that Cost is the whole actual cost of a reserved call. If it is in a Stray, the reporter completes the
-	// charge instead of refunding it, so the caller must not charge it again. Stores ignore it.
-	Final bool
-	// Reserves says that Cost is an estimate, which a later ask settles.
-	Reserves bool
 	// WriteID is set by Reporter.Prepare for reservations and refunds.
 	WriteID WriteID
 	// Unprotected says that a reservation has no write ID, because the buffer of copies is full. Reporter.Prepare sets it.
@@ -93,10 +84,6 @@ type Check struct {
 	Aside quota.Tokens
 	// Notify says that the leader is to be notified if the budget is spent. Stores ignore it.
 	Notify bool
-	// Meter marks a cost that needs no allowance, and whose Need is 0. Callers set it for meters, and Reporter.Prepare
-	// also for other unchecked costs. A line that is Unready leaves such a cost uncharged, because the answer that brings
-	// the table would drop it. It does the same with a refund.
-	Meter bool
 	// LocalFirst says that Need must only fit what the customer has left, if the line's Mark has the class.
 	// Otherwise the key's hint, if it has one, caps the allowance.
 	LocalFirst bool
@@ -106,11 +93,12 @@ type Check struct {
 	// MayLog marks a plain check, which a store may append to a charge log: see Prediction. Reporter.Prepare sets it.
 	// Stores may ignore it.
 	MayLog bool
+	// MayDefer marks an unchecked cost that the agent keeps in memory if its line is Unready: see NeedsTable.
+	// Reporter.Prepare sets it.
+	MayDefer bool
 	// Fallback is for the reporter. A store reads only its WindowEnd, if it logs the check.
 	Fallback Fallback
 
-	// IsLateCost is true if Meter was set by Reporter.Prepare, so that the key is not really a meter's.
-	IsLateCost bool
 	// ForOthers is the part of Aside that stands for other agents: see reporter_recovery.go.
 	ForOthers quota.Tokens
 }
@@ -137,13 +125,14 @@ func (a *Check) IsUnchecked() bool { return a.Need == 0 }
 func (a *Check) CanNeverFit() bool { return a.Need >= quota.MaxTokens }
 
 // IsMeter reports whether the key only counts usage, and has no limit.
-func (a *Check) IsMeter() bool { return a.Meter && !a.IsLateCost }
+func (a *Check) IsMeter() bool { return a.Treatment == Metered }
 
 // IsRefund reports whether the check is a refund that carries the time of its charge.
 func (a *Check) IsRefund() bool { return FormOf(a.Made).NamesCharge(a.Cost) }
 
-// NeedsTable reports whether a line without a table must leave the check uncharged: see Meter.
-func (a *Check) NeedsTable() bool { return a.Meter || a.Cost < 0 }
+// NeedsTable reports whether a line that is Unready must leave the check uncharged, because the answer that brings its
+// table would drop the amount.
+func (a *Check) NeedsTable() bool { return a.IsMeter() || a.MayDefer || a.Cost < 0 }
 
 // Verdict is the answer to a Check. Its amounts include the check's cost if all checks fit, and then also those of
 // earlier asks for the key.
@@ -230,7 +219,7 @@ const (
 
 // Want returns a want for a hint, with the time and the plan of a check.
 func (a *Check) Want() Want {
-	if a.Settles {
+	if a.Purpose.IsFollowUp() {
 		return Want{Key: a.Key}
 	}
 	return Want{Key: a.Key, Chosen: a.Chosen, Plan: a.Plan, Made: a.Made}
@@ -259,7 +248,6 @@ func (a *Check) IsTraceable() bool { return a.WriteID.IsZero() && a.Entry(a.Cost
 // IsPlainCheck reports whether a check only spends from a budget with a fixed window.
 func (a *Check) IsPlainCheck() bool {
 	spends := 0 < a.Cost && a.Cost <= a.Need
-	isFinal := !a.Reserves && !a.Settles
 	hasWindow := 0 < a.Made && a.Made < a.Fallback.WindowEnd
-	return spends && isFinal && hasWindow
+	return spends && a.Purpose == Admission && hasWindow
 }

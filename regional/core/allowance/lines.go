@@ -211,7 +211,7 @@ func (ls *Lines) charge(
 		switch {
 		case v.Crowded, v.Unready && needsTable(a):
 			cost = 0
-		case a.IsUnchecked() && !a.Uncapped:
+		case a.IsUnchecked() && a.Treatment == usage.Capped:
 			raise := v.Terms.Total(a.Limit) - a.Limit
 			headroom := usage.Add(a.MaxUsed, raise) - usage.Add(v.Used, change)
 			cost = min(cost, max(0, headroom))

@@ -75,7 +75,7 @@ func (l *line) refundedToBalance(a *usage.Check, v *usage.Verdict, k refundKey, 
 func (l *line) enter(now quota.Micros, a *usage.Check, cost quota.Tokens) quota.Tokens {
 	had := l.Open.ByKey[a.Key].net
 	change := l.Open.Add(now, a.Entry(cost), a.Expires)
-	if a.IsRefund() && !a.Meter {
+	if a.IsRefund() && !a.IsMeter() {
 		netted := had - l.Open.ByKey[a.Key].net
 		if a.Until != 0 {
 			netted = -change

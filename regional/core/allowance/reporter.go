@@ -175,7 +175,7 @@ func (c *Reporter) Prepare(now quota.Micros, checks []usage.Check) {
 	for i := range checks {
 		a := &checks[i]
 		a.WriteID = c.writeIDFor(now, a)
-		if a.Reserves {
+		if a.Purpose == usage.Reservation {
 			a.Unprotected = a.Cost > 0 && a.WriteID.IsZero()
 		}
 		a.MayLog = a.IsPlainCheck()
@@ -190,10 +190,7 @@ func (c *Reporter) Prepare(now quota.Micros, checks []usage.Check) {
 		ce := c.Cache.touch(a)
 		c.keepToPart(now, a, ce)
 		ce.inFlight = usage.Add(ce.inFlight, a.Cost)
-		if a.IsUnchecked() { // a line without a table would drop the cost with its first answer
-			a.Meter = true
-			a.IsLateCost = true
-		}
+		a.MayDefer = a.IsUnchecked()
 	}
 }
 

@@ -112,7 +112,7 @@ func (ce *cacheEntry) renew(now quota.Micros, a *usage.Check, booked sealNumber)
 		ce.recovery.spent = splitSum{}
 		ce.dropBooked(booked)
 	}
-	if ce.ends == 0 && a.Fallback.LocalFirst && a.Fallback.WindowEnd != 0 && !a.Settles {
+	if ce.ends == 0 && a.Fallback.LocalFirst && a.Fallback.WindowEnd != 0 && !a.Purpose.IsFollowUp() {
 		ce.ends = now + a.Fallback.WindowEnd - a.Made
 	}
 }
@@ -192,7 +192,7 @@ func (c *Reporter) cacheVerdict(now quota.Micros, a *usage.Check, v *usage.Verdi
 		c.progress.hadTable |= usage.Only(usage.ShardOf(a.Key))
 	}
 	switch {
-	case v.Unready && a.IsLateCost:
+	case v.Unready && a.MayDefer:
 		return charged
 	case v.Unready:
 		// In a new region the fallback knows no custom limits, so the budget is strict until the leader has answered.

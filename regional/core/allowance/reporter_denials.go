@@ -40,7 +40,7 @@ func (u *pendingDenials) add(a *usage.Check) {
 // withdraw drops a key's pending denial when a check at least as large is admitted: the request has only waited for its
 // allowance.
 func (u *pendingDenials) withdraw(a *usage.Check) {
-	if w, has := u.wants[a.Key]; has && !a.Settles && max(a.Need, a.Cost) >= w.Denied {
+	if w, has := u.wants[a.Key]; has && !a.Purpose.IsFollowUp() && max(a.Need, a.Cost) >= w.Denied {
 		u.remove(a.Key)
 	}
 }

@@ -87,7 +87,7 @@ func (c *Reporter) issueWriteID(now quota.Micros, shard int, entries []usage.Ent
 // Reservations need one because a recovered refund would otherwise cancel earlier usage. So if a reservation got none,
 // neither does its refund. The caller holds the lock.
 func (c *Reporter) writeIDFor(now quota.Micros, a *usage.Check) usage.WriteID {
-	isReservedCost := a.Cost > 0 && (a.Reserves || a.Reserved)
+	isReservedCost := a.Cost > 0 && a.Purpose.IsReserved()
 	needsWriteID := isReservedCost || a.Cost < 0
 	if !needsWriteID {
 		return usage.WriteID{}

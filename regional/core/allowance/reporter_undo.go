@@ -11,7 +11,7 @@ import (
 
 // Stray is an abandoned call of the store: its request has timed out, or was denied after all. Whatever it has charged
 // must be refunded. For example, a call for 5 times out, the fallback admits and charges the request, and Redis then
-// runs the call after all. Without the refund the customer would pay 10. Ask.Final is the exception.
+// runs the call after all. Without the refund the customer would pay 10. A usage.FinalCost is the exception.
 type Stray struct {
 	// Checks are those of the call. They must not be modified.
 	Checks []usage.Check
@@ -90,7 +90,7 @@ func (c *Reporter) Undo(now quota.Micros, s Stray) {
 	c.requestRound(atOnce, linesOf(s.Checks))
 }
 
-func isRefundOrFinal(a usage.Check) bool { return a.Cost < 0 || a.Final }
+func isRefundOrFinal(a usage.Check) bool { return a.Cost < 0 || a.Purpose == usage.FinalCost }
 
 // refundInMemory takes back what Alone has charged, so that other requests can spend it. The caller holds the lock.
 func (c *Reporter) refundInMemory(now quota.Micros, checks []usage.Check, net []quota.Tokens) {
@@ -287,7 +287,7 @@ func (c *Reporter) resolveInDoubt(now quota.Micros, r *Round, unbooked []bool) {
 func (c *Reporter) refundInDoubt(now quota.Micros, checks []usage.Check, unbooked []bool) {
 	net := make([]quota.Tokens, len(checks))
 	for i, a := range checks {
-		if a.Final {
+		if a.Purpose == usage.FinalCost {
 			c.waiveFinalCost(&a)
 			continue
 		}
@@ -307,7 +307,7 @@ func (c *Reporter) refundInDoubt(now quota.Micros, checks []usage.Check, unbooke
 }
 
 // When the store does not answer a call, the agent usually charges the request in memory, and refunds the call if that
-// has run too. The invoice would be too high if that refund were lost. So a final cost (Ask.Final) is not charged in
+// has run too. The invoice would be too high if that refund were lost. So a usage.FinalCost is not charged in
 // memory, and the reporter completes the abandoned call instead:
 //
 //	it has run            nothing is left to do
@@ -321,7 +321,7 @@ func (c *Reporter) completeFinalCosts(now quota.Micros, checks []usage.Check, ne
 	toRefund := slices.Clone(net)
 	for i := range checks {
 		a := &checks[i]
-		if !a.Final {
+		if a.Purpose != usage.FinalCost {
 			continue
 		}
 		missing := a.Cost
@@ -340,7 +340,7 @@ func (c *Reporter) completeFinalCosts(now quota.Micros, checks []usage.Check, ne
 // any more. The caller holds the lock.
 func (c *Reporter) leaveFinalCostsToBooks(checks []usage.Check) {
 	for i := range checks {
-		if h := c.CopyBuffer.find(&checks[i], callAbandoned); h != nil && checks[i].Final {
+		if h := c.CopyBuffer.find(&checks[i], callAbandoned); h != nil && checks[i].Purpose == usage.FinalCost {
 			h.state = writeUnacked
 			c.CopyBuffer.makeDue(usage.Only(h.Shard))
 		}

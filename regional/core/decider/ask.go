@@ -136,7 +136,7 @@ func (t *task) gather(g *group) bool {
 			if t.applyPayment(it) {
 				t.last.addProbe(it)
 			} else {
-				t.last.add(it, &it.ask)
+				t.last.add(it, it.question)
 			}
 			switch {
 			case t.e.cache == nil || it.budget:

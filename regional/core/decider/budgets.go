@@ -47,16 +47,10 @@ type Reporter interface {
 type account struct {
 	limit *rules.Limit
 	// These are as in usage.Check, where windowStart is PeriodStart.
-	chosen                      quota.Tokens
-	plan                        rules.PlanID
-	made, windowStart, until    quota.Micros
-	settles, reserved, reserves bool
-	// unprotected is as in usage.Check.
-	unprotected bool
-	// meter says that the account is charged without a limit, as a meter is.
-	meter bool
-	// isEnforced says that other requests are checked against it all the same, so the reporter must follow its usage.
-	isEnforced bool
+	chosen                   quota.Tokens
+	plan                     rules.PlanID
+	made, windowStart, until quota.Micros
+	unprotected              bool
 	// shadow says that the budget is in shadow mode: it denies nothing, and counts all that is served.
 	shadow bool
 	// fallback is as in usage.Check.
@@ -91,46 +85,46 @@ func need(a *bucket.Ask) quota.Tokens {
 // left returns what is left of the limit and the balance, as far as the region knows.
 func (ac *account) left() quota.Tokens { return ac.Terms.Total(ac.limit.Burst) - ac.Used }
 
-// ask converts a into the form that the store takes for budgets. policy is Allowed or Denied if on_disconnect or
-// on_store_failure overrides the allowance, and 0 otherwise.
-func (ac *account) ask(a *bucket.Ask, policy bucket.Holding) usage.Check {
-	l := ac.limit
+// check converts a question into the form that the store takes for budgets. policy is Allowed or Denied if
+// on_disconnect or on_store_failure overrides the allowance, and 0 otherwise.
+func (ac *account) check(q *question, policy bucket.Holding) usage.Check {
+	l, a := ac.limit, &q.ask
 	b := usage.Check{
-		Key: a.Key, Class: l.Class(), Cost: a.Cost, Need: need(a),
+		Key: a.Key, Class: l.Class(), Cost: a.Cost, Purpose: q.purpose, Treatment: q.treatment, Need: need(a),
 		Limit: l.Burst, Chosen: ac.chosen, MaxUsed: min(l.Burst+a.Debt, quota.MaxTokens),
-		Made: ac.made, Settles: ac.settles, Reserved: ac.reserved, PeriodStart: ac.windowStart,
+		Made: ac.made, PeriodStart: ac.windowStart,
 		LocalFirst: l.IsLocalFirstBudget() && policy != bucket.Denied,
 	}
-	b.Uncapped = a.Uncapped
 	b.Fallback = ac.fallback
 	b.Plan = ac.plan
 	b.EmptyPlan = l.IsEmptyPlan()
-	b.Until = ac.until
-	b.Reserves = ac.reserves
+	b.Until = cmp.Or(q.hold.until, ac.until)
 	b.Unprotected = ac.unprotected
+	b.Notify = !ac.shadow && len(l.NotifyAt()) > 0
+	b.Expires = l.LongestWindow() + l.LongestWindow()/cache.ClockError
 	if a.Cost == 0 && !a.Settle && l.Burst <= 0 {
 		// A cost of 0 needs no headroom and would always pass. But a limit of 0 must deny it, unless the customer has a
 		// balance or a limit of their own.
 		b.Need = 1
 	}
-	// Failing open covers costs up to the rule's limit. A larger cost needs an allowance, which shows that the customer
-	// has more than that limit.
-	if policy == bucket.Allowed && b.Need <= l.Burst {
+	switch {
+	case b.IsMeter():
 		b.Need = 0
-		b.Uncapped = true
-	}
-	// Shadow budgets and meters count all that is served.
-	if ac.shadow {
-		b.Uncapped = true
-	}
-	if ac.meter || l.IsMeter() {
+	case policy == bucket.Allowed && b.Need <= l.Burst:
+		// Failing open covers costs up to the rule's limit. A larger cost needs an allowance, which shows that the
+		// customer has more than that limit.
 		b.Need = 0
-		b.Uncapped = true
-		b.Meter = !ac.isEnforced
+		b.Treatment = usage.Uncapped
 	}
-	b.Notify = !ac.shadow && len(l.NotifyAt()) > 0
-	b.Expires = l.LongestWindow() + l.LongestWindow()/cache.ClockError
 	return b
+}
+
+// forMemory returns a check for the in-memory fallback, where a meter counts even before the allowances have arrived.
+func forMemory(a usage.Check) usage.Check {
+	if a.IsMeter() {
+		a.Treatment = usage.Uncapped
+	}
+	return a
 }
 
 // recordOutcome keeps the answer about a budget in its account, and converts it to a verdict like that of a rate limit.
@@ -154,8 +148,8 @@ func (ac *account) recordOutcome(o allowance.Outcome, policy bucket.Holding) buc
 
 // budgetCheck is one budget in a store call.
 type budgetCheck struct {
-	item  *item
-	check bucket.Ask
+	item *item
+	question
 	// policy is 0 unless on_disconnect decides the ask.
 	policy bucket.Holding
 	// verdict is zero until the store has answered.
@@ -173,11 +167,10 @@ func (t *task) sendWithBudgets(ctx context.Context, s *step, take enforce.Take) 
 	take.Budgets = make([]usage.Check, len(s.budgets))
 	for i := range s.budgets {
 		b := &s.budgets[i]
-		allow := partitioned && b.check.Mode == bucket.ModeAllow
-		deny := partitioned && b.check.Mode == bucket.ModeDeny
-		b.policy = policyOf(&b.check, allow, deny)
-		take.Budgets[i] = b.item.account.ask(&b.check, b.policy)
-		take.Budgets[i].Final = t.isFinalCost(b.item)
+		allow := partitioned && b.ask.Mode == bucket.ModeAllow
+		deny := partitioned && b.ask.Mode == bucket.ModeDeny
+		b.policy = policyOf(&b.ask, allow, deny)
+		take.Budgets[i] = b.item.account.check(&b.question, b.policy)
 		if b.policy == bucket.Denied {
 			take.Budgets[i].Need = impossibleNeed
 		}
@@ -229,7 +222,7 @@ func (t *task) undo(it *item) bool {
 	if !it.budget {
 		return false
 	}
-	asks := []usage.Check{it.account.ask(&it.ask, 0)}
+	asks := []usage.Check{it.account.check(it.question, 0)}
 	t.e.cfg.Clerk.Undo(quota.MicrosOf(t.now), allowance.Charge(asks, []usage.Verdict{{Uncharged: it.v.Uncharged}}))
 	return true
 }
@@ -242,8 +235,8 @@ func (t *task) bufferRefunds() {
 		if !it.budget || it.count.meter || !it.count.charged || it.ask.Cost >= 0 {
 			continue
 		}
-		if rest := it.ask; it.v.Uncharged > 0 && !it.account.Alone {
-			rest.Cost = -it.v.Uncharged
+		if rest := *it.question; it.v.Uncharged > 0 && !it.account.Alone {
+			rest.ask.Cost = -it.v.Uncharged
 			it.v = it.account.decideLocally(t.e.cfg.Clerk, quota.MicrosOf(t.now), &rest, rules.OnStoreFailureAllow, true)
 		}
 	}
@@ -264,17 +257,16 @@ func policyOf(a *bucket.Ask, allow, deny bool) bucket.Holding {
 // decideLocally applies a policy to a budget in the in-memory fallback. Without charge it only checks. With charge it
 // records the cost unchecked, because the request has been admitted by then.
 func (ac *account) decideLocally(
-	budgets Reporter, now quota.Micros, a *bucket.Ask, policy rules.OnStoreFailure, charge bool,
+	budgets Reporter, now quota.Micros, q *question, policy rules.OnStoreFailure, charge bool,
 ) bucket.Verdict {
-	holding := policyOf(a, policy == rules.OnStoreFailureAllow, policy == rules.OnStoreFailureDeny)
+	holding := policyOf(&q.ask, policy == rules.OnStoreFailureAllow, policy == rules.OnStoreFailureDeny)
 	if holding == bucket.Denied {
 		return ac.recordOutcome(allowance.Outcome{Alone: true}, holding)
 	}
-	ask := ac.ask(a, holding)
-	ask.Meter = false           // in memory, a cost counts even before the allowances have arrived
+	ask := forMemory(ac.check(q, holding))
 	if charge && ask.Need > 0 { // it has been admitted
 		ask.Need = 0
-		ask.Uncapped = true
+		ask.Treatment = usage.Uncapped
 	}
 	return ac.recordOutcome(budgets.Alone(now, []usage.Check{ask}, charge)[0], holding)
 }
@@ -305,8 +297,7 @@ func (e *Enforcer) retryWithFallback(
 	rest.Budgets = nil
 	for i, a := range t.Budgets {
 		if outcomes[i].NeedsMemory {
-			a.Meter = false // in memory, a cost counts even before the allowances have arrived
-			inMemory = append(inMemory, a)
+			inMemory = append(inMemory, forMemory(a))
 		} else {
 			rest.Budgets = append(rest.Budgets, a)
 		}

@@ -157,8 +157,6 @@ func (t *task) stampAccounts() {
 			continue
 		}
 		ac := it.account
-		ac.meter = it.count.meter
-		ac.isEnforced = it.hold.isEnforced
 		ac.plan = it.limit.PlanID()
 		if at := slices.IndexFunc(t.req.Accounts, func(a enforce.Account) bool { return a.Key == it.ask.Key }); at >= 0 {
 			ac.chosen = t.req.Accounts[at].Plan
@@ -166,7 +164,6 @@ func (t *task) stampAccounts() {
 			ac.unprotected = t.req.Accounts[at].Unprotected
 		}
 		t.dateAccount(it)
-		ac.until = it.hold.until
 		if t.req.Reserves && it.ask.Cost >= 0 {
 			ac.until = t.holdUntil(it.limit)
 		}
@@ -179,13 +176,10 @@ func (t *task) dateAccount(it *item) {
 		t.plan.plannedAt = t.e.cfg.Wall()
 	}
 	ac := it.account
-	ac.settles = t.req.Settle || it.after
 	ac.made = t.plan.plannedAt
 	if t.req.Reserved > 0 {
 		ac.made = t.req.Reserved
 	}
-	ac.reserves = t.req.Reserves
-	ac.reserved = t.req.Accounts != nil || t.req.AfterReserve
 	ac.notePeriod(it.window)
 }
 

@@ -21,7 +21,7 @@ func (t *task) chargeOwed(ctx context.Context) {
 			it.count.billed = t.serves(it)
 		case t.billsShadow(it) && it.needsCaller() && errors.Is(ctx.Err(), context.Canceled): // nothing is served
 		case t.isOwed(it):
-			late := it.owing(true).ask
+			late := it.owing(true)
 			s.add(it, &late)
 			denials = append(denials, it.account.Outcome)
 		}
@@ -37,8 +37,8 @@ func (t *task) chargeOwed(ctx context.Context) {
 			continue
 		}
 		// The response gives the reason of the denial, and what is left after this charge.
-		denials[i].Used += b.check.Cost - b.verdict.Uncharged
-		denials[i].Room -= b.check.Cost - b.verdict.Uncharged
+		denials[i].Used += b.ask.Cost - b.verdict.Uncharged
+		denials[i].Room -= b.ask.Cost - b.verdict.Uncharged
 		it.account.Outcome = denials[i]
 		it.v.Uncharged = b.verdict.Uncharged
 	}
@@ -82,7 +82,7 @@ func (t *task) chargeLate(ctx context.Context, s *step) {
 	now := quota.MicrosOf(t.now)
 	for i := range s.budgets {
 		b := &s.budgets[i]
-		b.verdict = b.item.account.decideLocally(t.e.cfg.Clerk, now, &b.check, rules.OnStoreFailureLocal, true)
+		b.verdict = b.item.account.decideLocally(t.e.cfg.Clerk, now, &b.question, rules.OnStoreFailureLocal, true)
 	}
 }
 

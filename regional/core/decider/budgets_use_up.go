@@ -47,13 +47,14 @@ func (it *item) restToUseUp() quota.Tokens {
 
 // useUp forfeits the rest of a budget.
 func (t *task) useUp(ctx context.Context, it *item, rest quota.Tokens) {
-	ask := it.ask
-	ask.Cost = rest
-	ask.Debt = 0
-	ask.Settle = true
-	it.account.until = usage.Forfeit
+	q := *it.question
+	q.ask.Cost = rest
+	q.ask.Debt = 0
+	q.ask.Settle = true
+	q.treatment = usage.Capped
+	q.hold.until = usage.Forfeit
 	var s step
-	s.add(it, &ask)
+	s.add(it, &q)
 
 	t.path = slowPath
 	denial := it.account.Outcome
@@ -67,5 +68,5 @@ func (t *task) useUp(ctx context.Context, it *item, rest quota.Tokens) {
 	}
 	// The response gives the reason of the denial, and what is left after this charge.
 	it.account.Outcome = denial
-	t.e.cache.Drop(ask.Key)
+	t.e.cache.Drop(q.ask.Key)
 }

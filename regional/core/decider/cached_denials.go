@@ -21,7 +21,7 @@ func (t *task) askCache(s *step, q *cache.Query) cache.Answer {
 	cached := t.combinationOf(s, t.verdicts)
 	spent := make([]*allowance.Outcome, 0, 4) // usually stays on the stack
 	for i := range s.budgets {
-		a := &s.budgets[i].check
+		a := &s.budgets[i].ask
 		outcome := t.e.cache.SpentBudget(t.now, a.Key, need(a))
 		t.e.cache.Combine(&cached, a, outcome != nil)
 		spent = append(spent, outcome)
@@ -44,14 +44,14 @@ func (t *task) updateCache(s *step, q *cache.Query, res *enforce.TakeResult, ans
 		for i := range s.budgets {
 			b := &s.budgets[i]
 			spent := b.isSpent()
-			t.e.cache.Combine(&q.Checked, &b.check, spent)
+			t.e.cache.Combine(&q.Checked, &b.ask, spent)
 			if spent {
-				t.e.cache.KeepBudget(q, b.check.Key, need(&b.check), b.item.account.Outcome)
+				t.e.cache.KeepBudget(q, b.ask.Key, need(&b.ask), b.item.account.Outcome)
 			}
 		}
 	}
 	for i := range s.budgets {
-		if a := &s.budgets[i].check; a.Cost < 0 {
+		if a := &s.budgets[i].ask; a.Cost < 0 {
 			t.e.cache.Drop(a.Key)
 		}
 	}
@@ -68,7 +68,7 @@ func (t *task) cacheCharges(s *step, rates []bucket.Verdict) {
 	}
 	for i := range s.budgets {
 		if b := &s.budgets[i]; !b.item.count.meter {
-			t.e.cache.Charged(b.check.Key, b.verdict.Level)
+			t.e.cache.Charged(b.ask.Key, b.verdict.Level)
 		}
 	}
 }
@@ -90,7 +90,7 @@ func isDenial(v *bucket.Verdict) bool { return !v.Admitted && v.Holding != 0 }
 // isSpent reports whether a budget denies for well longer than a denial is cached. That excludes one that expects a
 // larger allowance, or whose period is about to end.
 func (b *budgetCheck) isSpent() bool {
-	if b.verdict.Admitted || b.policy != 0 || need(&b.check) == 0 {
+	if b.verdict.Admitted || b.policy != 0 || need(&b.ask) == 0 {
 		return false
 	}
 	denied := *b.item

@@ -210,6 +210,7 @@ func (t *task) planBy(s *snapshot) {
 	}
 	t.followAccounts()
 	t.settleHolds()
+	t.classifyCosts()
 	t.outcome.reset(&t.plan)
 	t.skipLeftToReporter()
 	if t.req.RatesRefunded {

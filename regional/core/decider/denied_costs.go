@@ -96,7 +96,7 @@ func (t *task) chargeDenied(ctx context.Context, g *group) error {
 	var s step
 	for _, it := range denied {
 		spent := asSpent(it)
-		s.add(spent, &spent.ask)
+		s.add(spent, spent.question)
 	}
 	// The charge must complete even if the gateway hangs up.
 	res, err := t.send(context.WithoutCancel(ctx), &s)

@@ -34,7 +34,7 @@ type holdPart struct {
 	role holdRole
 	// until is that of the hold, in a release.
 	until quota.Micros
-	// isEnforced is as in account.
+	// isEnforced says that other requests are checked against the key, although this cost is not.
 	isEnforced bool
 }
 

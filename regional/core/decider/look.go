@@ -108,7 +108,7 @@ func (t *task) lookAtPrefetched(b basis) {
 func (t *task) lookAtRefusal(it *item) {
 	if it.budget {
 		ac := it.account
-		ac.Withheld = t.e.cfg.Clerk.Withholds(quota.MicrosOf(t.now), ac.ask(&it.ask, 0), ac.Verdict)
+		ac.Withheld = t.e.cfg.Clerk.Withholds(quota.MicrosOf(t.now), ac.check(it.question, 0), ac.Verdict)
 	}
 }
 
@@ -134,8 +134,11 @@ func (e *Enforcer) LookAtBudget(
 	if l.InFixedWindows() && e.cfg.Wall != nil {
 		ac.notePeriod(l.WindowAt(e.cfg.Wall()))
 	}
-	ask := ac.ask(&bucket.Ask{Key: k}, 0)
-	all, ok := e.cfg.Clerk.Take(ctx, quota.MicrosOf(now), []usage.Check{ask})
+	probe := question{ask: bucket.Ask{Key: k}}
+	if l.IsMeter() {
+		probe.treatment = usage.Metered
+	}
+	all, ok := e.cfg.Clerk.Take(ctx, quota.MicrosOf(now), []usage.Check{ac.check(&probe, 0)})
 	if !ok {
 		return v, false
 	}

@@ -75,11 +75,8 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *enforce.Request,
 		m.markSpent()
 	}
 	m.markDeclaredCosts()
-	for i := range p.claims {
-		c := &p.claims[i]
-		for j := range c.n {
-			m.prepare(c, &p.questions[c.first+j])
-		}
+	for c, q := range p.all() {
+		m.prepare(c, q)
 	}
 }
 
@@ -308,23 +305,19 @@ func (m *matcher) prepare(c *claim, q *question) {
 		q.ask.Settle = m.req.Settle
 		return
 	}
-	mayBeRaised := q.budget && !l.IsFinal() // a customer's record can give more than the rule does
 	q.ask.Cost, q.ask.Debt, q.ask.Mode = l.Cost(c.cost), l.MaxDebt, ModeOf(l)
 	q.ask.Settle = m.req.Settle || l.Settle && c.cost > 0 && !c.isCheck
 	if q.after && m.req.Mode == enforce.ConsumeOnly { // even a limit of 0 must not keep the others from the store
 		q.ask.Settle = true
 	}
 	spent := m.req.Settle || m.skipsCheck(c, q)
-	wasReserved := q.budget && m.req.Accounts != nil // so its cost counts even if the limit has become 0
-	mayOwe := l.Burst > 0 || mayBeRaised || wasReserved
-	if mayOwe && (spent && c.cost > 0 || c.cost == 0) {
+	if mayOwe(q, m.req) && (spent && c.cost > 0 || c.cost == 0) {
 		*q = q.owing(spent)
-		m.liftDebtCap(q)
 	}
 	m.settles = m.settles || q.ask.Settle
 	switch {
 	case q.ask.Settle || c.cost < 0: // nothing denies it
-	case mayBeRaised && !s.Unknown: // the allowance decides
+	case q.mayBeRaised() && !s.Unknown: // the allowance decides
 	case l.Burst <= 0:
 		c.early, c.earlyBy = enforce.ZeroLimit, l
 	case q.ask.Cost > l.Burst+l.MaxDebt &&
@@ -339,13 +332,6 @@ func (m *matcher) prepare(c *claim, q *question) {
 		q.ask.Standing = s.Standing(q.ask.Key, l, s.now())
 	default:
 		q.ask.Standing = s.StandingIn(q.window, q.ask.Key, l, s.now(), m.wall)
-	}
-}
-
-// liftDebtCap lets a settlement charge its whole cost to a budget without max_debt.
-func (m *matcher) liftDebtCap(q *question) {
-	if m.req.Settle && q.budget && q.limit.MaxDebt == 0 {
-		q.ask.Uncapped = true
 	}
 }
 

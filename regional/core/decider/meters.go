@@ -8,7 +8,6 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
-	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -102,7 +101,7 @@ func (t *task) carryMeters(g *group) {
 	}
 	for _, it := range t.meters {
 		if it.ask.Cost != 0 && !t.isSkipped(it) {
-			t.last.add(it, &it.ask)
+			t.last.add(it, it.question)
 		}
 	}
 }
@@ -115,14 +114,14 @@ func (t *task) chargeMeters(ctx context.Context) {
 	var owed step
 	for _, it := range t.meters {
 		if !it.count.charged && it.ask.Cost != 0 && t.counted(ctx, it) {
-			owed.add(it, &it.ask)
+			owed.add(it, it.question)
 		}
 	}
 	if len(owed.items) > 0 {
 		t.sendMeters(ctx, &owed)
 	}
 	for _, it := range t.meters {
-		if rest := t.uncounted(ctx, it); rest.Cost != 0 {
+		if rest := t.uncounted(ctx, it); rest.ask.Cost != 0 {
 			it.account.decideLocally(t.e.cfg.Clerk, quota.MicrosOf(t.now), &rest, rules.OnStoreFailureAllow, true)
 		}
 		t.reportPlan(it)
@@ -133,21 +132,21 @@ func (t *task) chargeMeters(ctx context.Context) {
 // reportPlan names the plan of a request that adds nothing to a meter. Its cost may follow, and will choose no plan.
 func (t *task) reportPlan(it *item) {
 	if ac := it.account; ac.plan != 0 && it.ask.Cost == 0 {
-		t.e.cfg.Clerk.ReportPlan(quota.MicrosOf(t.now), ac.ask(&it.ask, 0))
+		t.e.cfg.Clerk.ReportPlan(quota.MicrosOf(t.now), ac.check(it.question, 0))
 	}
 }
 
 // uncounted returns the part of a meter's cost that the store has not counted: the store is unavailable, or the key's
 // shard has no allowances yet, or too many unreported keys.
-func (t *task) uncounted(ctx context.Context, it *item) bucket.Ask {
-	rest := it.ask
+func (t *task) uncounted(ctx context.Context, it *item) question {
+	rest := *it.question
 	switch {
 	case !it.count.charged && !t.counted(ctx, it):
-		rest.Cost = 0
+		rest.ask.Cost = 0
 	case it.count.charged && it.ask.Cost < 0: // Uncharged is positive for a refund, too
-		rest.Cost = -it.account.Uncharged
+		rest.ask.Cost = -it.account.Uncharged
 	case it.count.charged:
-		rest.Cost = it.account.Uncharged
+		rest.ask.Cost = it.account.Uncharged
 	}
 	return rest
 }

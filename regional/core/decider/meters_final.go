@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/core/allowance"
 	"github.com/quorate/quorate/regional/enforce"
@@ -44,27 +45,12 @@ func settledCost(req *enforce.Request, a enforce.Account) quota.Tokens {
 	return hits / quota.Tokens(max(1, a.Hits))
 }
 
-// isFinalCost reports whether an item adds the whole actual cost of a reserved call: in the place of its hold, or to a
-// meter that has left the estimate out.
-func (t *task) isFinalCost(it *item) bool {
-	if !t.req.Settle || !it.count.meter || it.ask.Cost <= 0 {
-		return false
-	}
-	if it.hold.role == chargesFinalCost {
-		return true
-	}
-	if t.req.Accounts == nil {
-		return t.req.AfterReserve && it.limit.CountsFinal()
-	}
-	return slices.ContainsFunc(t.req.Accounts, func(a enforce.Account) bool { return a.Final && a.Key == it.ask.Key })
-}
-
-// leaveFinalCostsToReporter keeps the final costs in abandoned calls from being charged again: see usage.Check.Final.
+// leaveFinalCostsToReporter keeps the final costs in abandoned calls from being charged again: see usage.FinalCost.
 // A settlement by descriptors keeps its accounts from then on, because newer rules may give the same cost another key.
 func (t *task) leaveFinalCostsToReporter(abandoned []allowance.Stray) {
 	for _, call := range abandoned {
 		for _, a := range call.Checks {
-			if a.Final {
+			if a.Purpose == usage.FinalCost {
 				t.leftToReporter = append(t.leftToReporter, a.Key)
 			}
 		}
@@ -80,6 +66,7 @@ func (t *task) skipLeftToReporter() {
 	for _, it := range t.meters {
 		if it.ask.Cost > 0 && slices.Contains(t.leftToReporter, it.ask.Key) {
 			it.ask.Cost = 0
+			it.purpose = usage.Settlement
 		}
 	}
 }

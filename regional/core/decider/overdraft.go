@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
@@ -55,6 +56,9 @@ func (t *task) overdraw(ctx context.Context) stage {
 		if it.over() {
 			q := *it.question
 			q.ask.Settle, q.ask.Debt = true, maxOverdraft(it)
+			if !t.e.cfg.ShadowMode {
+				q.treatment = usage.Capped
+			}
 			before[it], it.question = it.question, &q
 		}
 	}
@@ -103,9 +107,9 @@ func (t *task) refundCharged(ctx context.Context, charged []item) {
 		if it.paidRemotely || t.undo(it) { // a payment must never enter a bucket
 			continue
 		}
-		refund := it.ask
-		refund.Cost = it.v.Uncharged - it.ask.Cost
-		refund.Settle = false
+		refund := *it.question
+		refund.ask.Cost = it.v.Uncharged - it.ask.Cost
+		refund.ask.Settle = false
 		refunds.add(it, &refund)
 	}
 	if len(refunds.items) == 0 {

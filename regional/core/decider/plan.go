@@ -1,9 +1,11 @@
 package decider
 
 import (
+	"iter"
 	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/core/decider/internal/cache"
@@ -38,6 +40,20 @@ type plan struct {
 	refusal error // why the request is invalid under these rules, or nil: see refusals.go
 
 	name []byte // memory for the key that is looked up
+}
+
+// all yields each question with its claim.
+func (p *plan) all() iter.Seq2[*claim, *question] {
+	return func(yield func(*claim, *question) bool) {
+		for i := range p.claims {
+			c := &p.claims[i]
+			for j := range c.n {
+				if !yield(c, &p.questions[c.first+j]) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // planned is one descriptor of the request.
@@ -84,6 +100,9 @@ type question struct {
 	limit  *rules.Limit
 	budget bool // the coordinators count the limit: see budgets.go
 	after  bool // the cost is spent according to `costs: after`, or to the request's mode: see spent.go
+	// purpose and treatment are set only for a budget: see purpose.go.
+	purpose   usage.Purpose
+	treatment usage.Treatment
 	// isRemainder says that the rest of the cost is charged already: see denied_costs.go.
 	isRemainder bool
 	hold        holdPart     // zero unless it settles a hold: see holds.go
@@ -100,7 +119,6 @@ func (q question) owing(spent bool) question {
 	if q.after {
 		q.ask.Debt = q.limit.LateDebt()
 	}
-	q.ask.Uncapped = q.budget && !q.limit.CapsDebt(q.after)
 	if q.limit.Window > 0 && !spent {
 		q.ask.Debt = 1 // any, so that the look is denied if no slot is free
 	}

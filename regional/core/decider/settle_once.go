@@ -73,7 +73,7 @@ func (s *Settlement) Take(ctx context.Context, partition int, mark enforce.Mark)
 	t.last = t.last.emptied()
 	for i := range t.items {
 		if it := &t.items[i]; it.isAsked() && s.partitionOf(it) == partition {
-			t.last.add(it, &it.ask)
+			t.last.add(it, it.question)
 		}
 	}
 	res, err := t.sendMarked(ctx, &t.last, mark)
@@ -105,9 +105,9 @@ func (t *task) sendMarked(ctx context.Context, s *step, mark enforce.Mark) (enfo
 	take.Budgets = make([]usage.Check, len(s.budgets))
 	for i := range s.budgets {
 		b := &s.budgets[i]
-		b.policy = policyOf(&b.check, isPartitioned && b.check.Mode == bucket.ModeAllow, false)
-		take.Budgets[i] = b.item.account.ask(&b.check, b.policy)
-		take.Budgets[i].Reserved = true // its mark survives a failover, so its costs need a write ID
+		b.policy = policyOf(&b.ask, isPartitioned && b.ask.Mode == bucket.ModeAllow, false)
+		take.Budgets[i] = b.item.account.check(&b.question, b.policy)
+		take.Budgets[i].Purpose = usage.Settlement // its mark survives a failover, so its costs need a write ID
 	}
 	res, outcomes, err := t.e.callWithReporter(ctx, quota.MicrosOf(t.now), take)
 	for i := range outcomes {

@@ -25,19 +25,19 @@ type step struct {
 }
 
 // add adds an item, and what is asked of it.
-func (s *step) add(it *item, a *bucket.Ask) {
+func (s *step) add(it *item, q *question) {
 	s.items = append(s.items, it)
 	if it.budget {
-		s.budgets = append(s.budgets, budgetCheck{item: it, check: *a})
+		s.budgets = append(s.budgets, budgetCheck{item: it, question: *q})
 	} else {
-		s.asks = append(s.asks, *a)
+		s.asks = append(s.asks, q.ask)
 	}
 }
 
 // addProbe adds an item at a cost of 0, which reads its level and charges nothing.
 func (s *step) addProbe(it *item) {
-	probe := it.ask
-	probe.Cost = 0
+	probe := *it.question
+	probe.ask.Cost = 0
 	s.add(it, &probe)
 }
 

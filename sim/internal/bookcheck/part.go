@@ -74,7 +74,7 @@ func (p *Part) Asked(a *usage.Check) {
 		p.keys[a.Key] = new(keyView)
 	}
 	// A reservation made under former rules settles as a meter, without the budget's class.
-	if isMeter := a.Meter && !a.LocalFirst; !isMeter {
+	if isMeter := (a.IsMeter() || a.MayDefer) && !a.LocalFirst; !isMeter {
 		p.keys[a.Key].class = usage.ClassID(a.Class)
 	}
 }

@@ -181,7 +181,7 @@ func (r *rounds) checkDoubt(tr *trackedRequest, a *usage.Check, givenBack quota.
 	w := r.a.region.w
 	seen := r.a.region.lines.seen
 	switch {
-	case a.Final:
+	case a.Purpose == usage.FinalCost:
 		r.a.region.lines.noteLeftToBooks(r, a)
 		return
 	case !a.WriteID.IsZero():
@@ -193,7 +193,7 @@ func (r *rounds) checkDoubt(tr *trackedRequest, a *usage.Check, givenBack quota.
 		w.count("calls in doubt that the leader has ruled out")
 		tr.chargedBudget(a, -seen.RuledOut(a))
 		return
-	case a.Cost <= 0 || a.Settles: // the agent has counted it again
+	case a.Cost <= 0 || a.Purpose.IsFollowUp(): // the agent has counted it again
 	case r.a.hasLeft || a.Made <= r.a.region.lines.knownFrom:
 		w.tolerances.ApplySince(tolerance.UntracedCall, a.Key, waited)
 	default:
@@ -213,7 +213,7 @@ func (r *rounds) orphanStrays(e exitTolerances) {
 	for _, asks := range r.strayAsks {
 		for _, a := range asks {
 			pending := -a.Cost // what would have undone it
-			if a.Final {
+			if a.Purpose == usage.FinalCost {
 				pending = a.Cost // what would have completed it
 			}
 			observer.MayLose(e.strays, a.Entry(pending))

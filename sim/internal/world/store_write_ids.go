@@ -93,7 +93,7 @@ func (l *lines) excuse(t *ticketedWrite, cause *tolerance.Tolerance) {
 // noteReversal records that an agent delegates the reversal of an ask to the books.
 func (l *lines) noteReversal(by *rounds, a *usage.Check) {
 	l.r.w.count("calls in doubt that are left to the books")
-	if hasRun := l.writes[a.WriteID] != nil; hasRun && a.Reserved && a.Until == 0 {
+	if hasRun := l.writes[a.WriteID] != nil; hasRun && a.Purpose.IsFollowUp() && a.Purpose.IsReserved() && a.Until == 0 {
 		l.observer().MayReverse(a.Key)
 	}
 	t := l.noteWrite(by, a.WriteID, a.Entry(a.Cost))
