@@ -55,10 +55,10 @@ func (t *task) shareLooks(ctx context.Context) {
 	}
 }
 
-// learnSpent marks the costs of a group that were denied, and that the looks at other agents show to be spent.
-func (t *task) learnSpent(ctx context.Context, g *group) {
+// learnSpent marks the costs that were denied, and that the looks at other agents show to be spent.
+func (t *task) learnSpent(ctx context.Context) {
 	for i, d := range t.tallied() {
-		if d.claim < 0 || d.rule.Shadow != g.shadow || !statesCost(&t.req, i) {
+		if d.claim < 0 || !statesCost(&t.req, i) {
 			continue
 		}
 		if c := &t.counts[d.claim]; !c.charged && !c.isProbed() && c.needsTally() {

@@ -21,7 +21,7 @@ import (
 //
 // So Billed is not set for an ordinary charge to a budget, although that is invoiced too.
 func (t *task) answer(into *enforce.Decision) {
-	settles := t.restoreCosts() || t.plan.settles
+	settles := t.chargedDenied || t.plan.settles
 	for i := range t.items {
 		t.e.elsewhere.set(t.now, &t.items[i])
 	}
@@ -32,7 +32,7 @@ func (t *task) answer(into *enforce.Decision) {
 	n := len(t.plan.descriptors)
 	d := enforce.Decision{
 		Over: t.over(), Degraded: t.degraded, Waited: t.resumed, Prefetched: t.path == fastPath,
-		CheckOnly:     t.isCheckOnly(),
+		CheckOnly: t.isCheckOnly(), TimedOut: t.timedOut,
 		UnknownDomain: t.plan.descriptors[0].rule == nil && !t.snap.Set.HasDomain(t.req.Domain),
 		Statuses:      slices.Grow(into.Statuses[:0], n)[:n],
 	}

@@ -16,7 +16,10 @@ import (
 // ask is the stage that checks and charges the enforced rules.
 func (t *task) ask(ctx context.Context) stage {
 	var result askResult
-	result, t.err = t.decideGroup(ctx, &t.enforced)
+	t.err = nil
+	if !t.over() { // else it is denied whatever the store would say
+		result, t.err = t.chargeOrDeny(ctx, &t.enforced)
+	}
 	switch {
 	case t.err != nil:
 		return stageDiagnose
@@ -31,7 +34,7 @@ func (t *task) ask(ctx context.Context) stage {
 // decision. A store error does not fail the request, and is not retried, because the tokens may have been charged.
 func (t *task) shadow(ctx context.Context) stage {
 	if g := &t.shadows; len(g.counts) > 0 {
-		_, t.err = t.decideGroup(ctx, g)
+		_, t.err = t.chargeOrDeny(ctx, g)
 		if t.err != nil {
 			if t.timeoutOf(ctx, t.err) != deadlineTooShort {
 				t.e.cfg.Failed(t.err)
@@ -44,7 +47,8 @@ func (t *task) shadow(ctx context.Context) stage {
 		}
 	}
 	t.shareLooks(ctx)
-	return stageAnswer
+	t.learnSpent(ctx)
+	return stageRecord
 }
 
 // askResult says whether asking for a group has decided it.
@@ -55,16 +59,6 @@ const (
 	awaitsLease                    // nothing is charged yet, because a quota rule that denies may get a lease
 	deniedByCache                  // the cache has denied a key for which a lease may come
 )
-
-// decideGroup charges or denies a group. Then it charges the costs that count even if the request is denied.
-func (t *task) decideGroup(ctx context.Context, g *group) (result askResult, err error) {
-	if g.shadow || !t.over() { // else it is denied whatever the store would say
-		if result, err = t.chargeOrDeny(ctx, g); err != nil {
-			return result, err
-		}
-	}
-	return result, t.chargeDenied(ctx, g)
-}
 
 // chargeOrDeny decides the counts of a group that are neither charged nor denied yet. A cached denial may be stale, so
 // it is no reason to wait for a lease. After deniedByCache this asks the store itself, and never returns that result.
@@ -103,7 +97,7 @@ func (t *task) askUntilDecided(ctx context.Context, g *group) (askResult, error)
 			t.path, t.blocked, t.last.asks = slowPath, res.Waited, nil // the store may still be reading the asks
 			return decided, err
 		}
-		t.record(&res)
+		t.setVerdicts(&res)
 		if res.Admitted {
 			break
 		}
@@ -165,9 +159,9 @@ func (t *task) needsStore() bool {
 	return (t.req.Settle || slices.ContainsFunc(t.last.items, strict)) && (!t.e.outage.Down() || t.untilLocalTokens() > 0)
 }
 
-// record copies the verdicts of a take to the items of t.last. An answer from the store itself, and not from the cache,
-// also ends an outage.
-func (t *task) record(res *enforce.TakeResult) {
+// setVerdicts copies the verdicts of a take to the items of t.last. An answer from the store itself, and not from the
+// cache, also ends an outage.
+func (t *task) setVerdicts(res *enforce.TakeResult) {
 	if !res.Copied {
 		t.path = slowPath
 	} else if res.Admitted {

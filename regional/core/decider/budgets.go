@@ -175,7 +175,7 @@ func (t *task) sendWithBudgets(ctx context.Context, s *step, take enforce.Take) 
 			take.Budgets[i].Need = impossibleNeed
 		}
 		// A request that the enforced rules deny must not be invoiced, so it only probes a shadow budget.
-		if b.item.account.shadow && !t.isBillable(b.item) {
+		if b.item.account.shadow && !t.serves(b.item) && !b.after {
 			take.Budgets[i].Cost = 0
 		}
 	}
@@ -225,21 +225,6 @@ func (t *task) undo(it *item) bool {
 	asks := []usage.Check{it.account.check(it.question, 0)}
 	t.e.cfg.Clerk.Undo(quota.MicrosOf(t.now), allowance.Charge(asks, []usage.Verdict{{Uncharged: it.v.Uncharged}}))
 	return true
-}
-
-// bufferRefunds keeps in this agent's memory the refunds that the store has refused, because their shard has no
-// allowances yet, or too many unreported keys.
-func (t *task) bufferRefunds() {
-	for i := range t.items {
-		it := &t.items[i]
-		if !it.budget || it.count.meter || !it.count.charged || it.ask.Cost >= 0 {
-			continue
-		}
-		if rest := *it.question; it.v.Uncharged > 0 && !it.account.Alone {
-			rest.ask.Cost = -it.v.Uncharged
-			it.v = it.account.decideLocally(t.e.cfg.Clerk, quota.MicrosOf(t.now), &rest, rules.OnStoreFailureAllow, true)
-		}
-	}
 }
 
 // policyOf returns Allowed if an ask fails open, Denied if it fails closed, and 0 if the allowance decides. An ask that

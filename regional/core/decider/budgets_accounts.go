@@ -157,6 +157,7 @@ func (t *task) stampAccounts() {
 			continue
 		}
 		ac := it.account
+		ac.shadow = !it.count.meter && (ac.shadow || it.count.rule.Shadow || t.inShadow)
 		ac.plan = it.limit.PlanID()
 		if at := slices.IndexFunc(t.req.Accounts, func(a enforce.Account) bool { return a.Key == it.ask.Key }); at >= 0 {
 			ac.chosen = t.req.Accounts[at].Plan

@@ -1,8 +1,6 @@
 package decider
 
 import (
-	"context"
-
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
@@ -15,20 +13,21 @@ import (
 // admits nothing, so it needs no allowance. A customer with a balance is spared, because their next requests would be
 // paid from it. The store must answer, because the in-memory fallback may not know the balance.
 
-// useUpBudgets runs before the response. It forfeits what is left of each budget that was too small for a cost which
-// may be spent.
-func (t *task) useUpBudgets(ctx context.Context) {
-	if t.req.Reserves || t.req.Waits || t.degraded || t.err != nil {
-		return
-	}
-	for _, it := range t.enforced.items {
-		if rest := it.restToUseUp(); rest > 0 {
-			t.useUp(ctx, it, rest)
-		}
-	}
+// forfeitOf returns the charge that forfeits what is left of a budget, if that was too small for a cost which may be
+// spent.
+func (t *task) forfeitOf(it *item) (q question, isDue bool) {
+	q = *it.question
+	q.ask.Cost = it.restToUseUp()
+	q.ask.Debt = 0
+	q.ask.Settle = true
+	q.treatment = usage.Capped
+	q.hold.until = usage.Forfeit
+	return q, q.ask.Cost > 0 && !t.req.Reserves && !t.req.Waits
 }
 
-// restToUseUp returns what useUpBudgets takes of an item: all the whole hits that are left.
+func (q *question) isForfeit() bool { return q.hold.until == usage.Forfeit }
+
+// restToUseUp returns what is forfeited of an item: all the whole hits that are left.
 func (it *item) restToUseUp() quota.Tokens {
 	if !it.budget || it.after || it.count.charged || !it.mayBeSpent() {
 		return 0
@@ -42,31 +41,5 @@ func (it *item) restToUseUp() quota.Tokens {
 		return 0
 	}
 	rest := ac.left()
-	return rest - rest%it.smallestCost()
-}
-
-// useUp forfeits the rest of a budget.
-func (t *task) useUp(ctx context.Context, it *item, rest quota.Tokens) {
-	q := *it.question
-	q.ask.Cost = rest
-	q.ask.Debt = 0
-	q.ask.Settle = true
-	q.treatment = usage.Capped
-	q.hold.until = usage.Forfeit
-	var s step
-	s.add(it, &q)
-
-	t.path = slowPath
-	denial := it.account.Outcome
-	res, err := t.send(context.WithoutCancel(ctx), &s)
-	switch {
-	case err != nil:
-		t.e.cfg.Failed(err)
-	case res.Admitted:
-		denial.Used += rest
-		denial.Room -= rest
-	}
-	// The response gives the reason of the denial, and what is left after this charge.
-	it.account.Outcome = denial
-	t.e.cache.Drop(q.ask.Key)
+	return rest - rest%it.limit.Cost(quota.Token)
 }

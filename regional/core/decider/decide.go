@@ -78,9 +78,9 @@ const (
 	stageShadow
 	stageDiagnose
 	stageFallBack
+	stageRecord
 	// These leave the loop.
 	stageAnswer
-	stageAnswerTimedOut // stageAnswer, with Decision.TimedOut
 	stageSuspend
 	stageCancel
 )
@@ -107,31 +107,32 @@ func (t *task) run(ctx context.Context, next stage, into *enforce.Decision) (*Wa
 			next = t.diagnose(ctx)
 		case stageFallBack:
 			next = t.fallBack(ctx)
-		case stageAnswer, stageAnswerTimedOut:
-			if t.plan.refusal != nil {
-				return nil, t.abort(into, t.plan.refusal)
-			}
-			t.chargeOwed(ctx)
-			t.chargeMeters(ctx)
-			t.bufferRefunds()
-			t.probeTooLarge(ctx)
-			t.useUpBudgets(ctx)
-			t.answer(into)
-			into.TimedOut = next == stageAnswerTimedOut
-			t.endCharges()
-			t.noteDecided()
-			t.noteOffenders()
-			if into.Prefetched && !t.banned {
-				t.snap.repeats.keep(t)
-			}
-			t.e.tasks.Put(t)
-			return nil, nil
+		case stageRecord:
+			next = t.record(ctx)
+		case stageAnswer:
+			return nil, t.finish(into)
 		case stageSuspend:
 			return t.suspended, nil
 		case stageCancel:
 			return nil, t.abort(into, fmt.Errorf("decide: %w", cmp.Or(ctx.Err(), t.err)))
 		}
 	}
+}
+
+// finish ends the task with its decision, and tells the agent's counters about it.
+func (t *task) finish(into *enforce.Decision) error {
+	if t.plan.refusal != nil {
+		return t.abort(into, t.plan.refusal)
+	}
+	t.answer(into)
+	t.endCharges()
+	t.noteDecided()
+	t.noteOffenders()
+	if into.Prefetched && !t.banned {
+		t.snap.repeats.keep(t)
+	}
+	t.e.tasks.Put(t)
+	return nil
 }
 
 // abort ends the task without a decision, and returns why.
@@ -169,8 +170,6 @@ type task struct {
 	timeout  timeoutCause
 	// unanswered is TakeResult.Unanswered of its last call.
 	unanswered time.Duration
-	// chargedDenied is what each limit was charged of a denied cost. Unlike the verdicts, it outlasts a new plan.
-	chargedDenied map[quota.Key]quota.Tokens
 
 	verdicts []bucket.Verdict // buffer for an answer of the cache
 	merged   []bucket.Verdict // buffer for the verdicts of a step with budgets
@@ -197,7 +196,6 @@ func (e *Enforcer) newTask(now time.Duration, s *snapshot, req *enforce.Request)
 	t.restarts = 0
 	t.timeout = noTimeout
 	t.unanswered = 0
-	t.chargedDenied = nil
 	return t
 }
 
@@ -217,9 +215,7 @@ func (t *task) planBy(s *snapshot) {
 		t.skipRefunded()
 	}
 	t.stampAccounts()
-	t.markShadows()
 	t.configureFallbacks()
-	t.deductCharged()
 }
 
 // Validate returns the error that Decide would return for req because it is invalid, or because no rules are loaded.

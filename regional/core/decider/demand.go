@@ -25,6 +25,9 @@ func (t *task) observe(g *group, waits bool) {
 		if it.count.early != "" || it.basis == unasked {
 			continue
 		}
+		if !waits && !charged && !it.budget && it.countsDenied() { // record reports it, as a charge
+			continue
+		}
 		if enough && !it.waited {
 			t.observeDeniedByOther(it)
 			continue

@@ -97,9 +97,6 @@ func TestDeniedCostsWaitForALease(t *testing.T) {
 		w := newWorld(t, dialectRules)
 		w.onAwait = func(k quota.Key) error {
 			w.onAwait = nil
-			if level := w.tokens("part=a"); level != -2000 {
-				t.Errorf("while the request waits, the bucket has %d", level)
-			}
 			w.grant(k, 1, 1, 2, quota.Whole(credit))
 			return nil
 		}
@@ -171,7 +168,7 @@ func TestDeniedCostsCountWhileTheStoreIsUnavailable(t *testing.T) {
 	if err := w.e.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if len(w.charged) != 1 || w.charged[0].Tokens.Floor() != 3000 { // and nearly 1 more
+	if len(w.charged) != 1 || w.charged[0].Tokens.Floor() != 3001 {
 		t.Errorf("the store is charged %+v", w.charged)
 	}
 }

@@ -6,32 +6,41 @@
 // A blocked request is denied at once (blocks.go), and one that prefetched tokens have just paid for is paid again at
 // once (repeat.go). Every other one becomes a task, which the loop in decide.go takes through these stages:
 //
-//	match ──► ask ──admitted─────────────────────► shadow ──► answer
-//	  ▲        ├────denied──► wait ──► [overdraw] ───┘          ▲
-//	  │        └────error───► diagnose ──► fall back ───────────┘
-//	  └─────────stale view───────┘
+//	          ┌──── a lease, or a payment ────┐
+//	          ▼                               │
+//	match ──► ask ──denied──► wait ──► [awaitCharge]
+//	  ▲        │ │             │ └───► [overdraw] ──┐
+//	  │        │ │             └──denied────────────┤
+//	  │        │ └──admitted────────────────────────┴──► shadow ──► record ──► answer
+//	  │      error                                                    ▲
+//	  │        ▼                                                      │
+//	  └─── diagnose ──► fall back ────────────────────────────────────┘
+//	stale rules
 //
 // Each stage returns the next one:
 //
-//   - match finds the rules, adds up the costs of each key, and makes a plan: one question for each limit. Nothing changes
-//     a plan. What is answered is kept apart, in the outcome. plan.go and outcome.go have these two types.
-//   - ask charges all enforced rates and budgets in one step, or none (store_call.go, budgets.go). The cache may answer
-//     in the place of the store. Usually that is the only call. There are more for quota rules that deny, for a longest
-//     delay (delay.go), and for costs that count although they are denied (spent.go, denied_costs.go).
+//   - match finds the rules, adds up the costs of each key, and makes a plan: one question for each limit. The plan
+//     also says what each cost is for, and what a denial does with it (purpose.go, spent.go). Verdicts are kept apart,
+//     in the outcome. plan.go and outcome.go have these two types.
+//   - ask checks all enforced rate limits and budgets in one atomic store call, which charges all or none
+//     (store_call.go, budgets.go). The cache may answer in the place of the store. Usually that is the only call. There
+//     are more for quota rules that deny, and for a longest delay (delay.go).
 //   - wait suspends a denied request if a lease may be on its way. Wait.Resume puts it back into the loop, at ask.
 //     Before that, it tries remote charges if only strict token buckets deny: for each, another bucket of that limit
 //     pays the cost (remote_charge.go, remote_risk.go). awaitCharge waits for the results, and then ask charges the
 //     other limits. If the session cannot help, the charges are made without it: routeOf in store_down_remote.go
 //     chooses. All waits end by the request's deadline (deadline.go).
 //   - overdraw admits a request before its first lease, if its limits allow that.
-//   - shadow asks for the shadow rules, which never change the decision. It may suspend the request, too, and then runs again.
+//   - shadow counts the shadow (dry-run) rules, which never deny. It may suspend the request, too, and then runs again.
 //   - diagnose says what follows an error of the store in ask or overdraw: new rules, a wait for a session, or the
 //     fallback. An overloaded agent may shed the request instead (overload.go).
-//   - fall back decides by each limit's on_store_failure. It may first suspend the request for a moment (first_moments.go).
-//     If the caller's deadline has ended the call, the cause of that timeout can overrule the policy (timeoutCause).
-//     If the agent's own buckets deny, it may make remote charges too, or admit an unpaid hit (store_down_remote.go).
-//   - answer charges budgets and meters what they count beyond the step (budgets_owed.go, meters.go). Then it
-//     turns the outcome into statuses (status.go, remaining.go, retry_after.go).
+//   - fall back decides in memory, by each limit's on_store_failure. It may first suspend the request for a moment
+//     (first_moments.go). If the caller's deadline has ended the call, the cause of that timeout can overrule the
+//     policy (timeoutCause). If the agent's own buckets deny, it may make remote charges too, or admit an unpaid hit
+//     (store_down_remote.go).
+//   - record makes the charges that need no admission: meters, usage in shadow mode, and costs that count although they
+//     are denied. It takes one store call, or else keeps them in memory.
+//   - answer turns the outcome into statuses (status.go, remaining.go, retry_after.go), and calls no store.
 //
 // Two features concern several stages: rules in quota_mode (alternatives.go), and requests that must charge nothing
 // (check_only.go).

@@ -1,13 +1,10 @@
 package decider
 
 import (
-	"context"
-	"errors"
 	"maps"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
-	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 )
 
@@ -15,11 +12,8 @@ import (
 // enforced and shadow rules, so it plays no part in denials, waits or a descriptor's remaining amount. A
 // budget with `overage: true` takes the same path, so "meter" includes it in this package.
 //
-// A served request is metered once, in the first of three ways that works:
-//
-//   - with the store call for the enforced rules, which charges all or none, and costs nothing extra (carryMeters)
-//   - by a call of its own before the response (sendMeters)
-//   - in the agent's in-memory fallback, which is flushed to the store later
+// A served request is metered once: with the store call for the enforced rules, which costs nothing extra
+// (carryMeters), or else by the stage record.
 
 // addMeters adds a claim for each meter of a descriptor's rule.
 func (m *matcher) addMeters(d *planned, index int) {
@@ -106,72 +100,9 @@ func (t *task) carryMeters(g *group) {
 	}
 }
 
-// chargeMeters runs before the response, and records whatever the earlier store calls have not metered.
-func (t *task) chargeMeters(ctx context.Context) {
-	if len(t.meters) == 0 {
-		return
-	}
-	var owed step
-	for _, it := range t.meters {
-		if !it.count.charged && it.ask.Cost != 0 && t.counted(ctx, it) {
-			owed.add(it, it.question)
-		}
-	}
-	if len(owed.items) > 0 {
-		t.sendMeters(ctx, &owed)
-	}
-	for _, it := range t.meters {
-		if rest := t.uncounted(ctx, it); rest.ask.Cost != 0 {
-			it.account.decideLocally(t.e.cfg.Clerk, quota.MicrosOf(t.now), &rest, rules.OnStoreFailureAllow, true)
-		}
-		t.reportPlan(it)
-	}
-	t.showFinalCosts()
-}
-
 // reportPlan names the plan of a request that adds nothing to a meter. Its cost may follow, and will choose no plan.
 func (t *task) reportPlan(it *item) {
-	if ac := it.account; ac.plan != 0 && it.ask.Cost == 0 {
+	if ac := it.account; ac.plan != 0 {
 		t.e.cfg.Clerk.ReportPlan(quota.MicrosOf(t.now), ac.check(it.question, 0))
-	}
-}
-
-// uncounted returns the part of a meter's cost that the store has not counted: the store is unavailable, or the key's
-// shard has no allowances yet, or too many unreported keys.
-func (t *task) uncounted(ctx context.Context, it *item) question {
-	rest := *it.question
-	switch {
-	case !it.count.charged && !t.counted(ctx, it):
-		rest.ask.Cost = 0
-	case it.count.charged && it.ask.Cost < 0: // Uncharged is positive for a refund, too
-		rest.ask.Cost = -it.account.Uncharged
-	case it.count.charged:
-		rest.ask.Cost = it.account.Uncharged
-	}
-	return rest
-}
-
-// counted reports whether a meter should record its cost. Settlements, refunds and costs that are already spent always
-// count. Any other counts only if the request is served, and its caller is still waiting.
-func (t *task) counted(ctx context.Context, it *item) bool {
-	if t.req.Settle || it.ask.Cost < 0 || it.after {
-		return true
-	}
-	return t.serves(it) && ctx.Err() == nil
-}
-
-// sendMeters charges meters in a store call of their own, unless the store is known to be unavailable.
-func (t *task) sendMeters(ctx context.Context, s *step) {
-	t.path = slowPath
-	if t.degraded || t.err != nil || t.e.outage.Down() {
-		return
-	}
-	res, err := t.send(ctx, s)
-	if err != nil && !errors.Is(ctx.Err(), context.Canceled) && t.timeoutOf(ctx, err) != deadlineTooShort {
-		t.e.cfg.Failed(err)
-		t.e.outage.Begin(t.now, res.Waited, t.e.noneAsleep(t.now))
-	}
-	for _, it := range s.items {
-		it.count.charged = err == nil
 	}
 }

@@ -30,6 +30,9 @@ type outcome struct {
 	blocked  time.Duration // how long the store was waited for at most, without an answer
 	degraded bool          // the in-memory fallback has answered
 	resumed  bool          // the request has waited
+	timedOut bool          // Decision.TimedOut
+	// chargedDenied says that a limit was charged a cost that it has not admitted.
+	chargedDenied bool
 
 	heldSince quota.Micros // the result of holdsBegin, 0 until it is needed
 }
@@ -64,8 +67,8 @@ type count struct {
 
 // item is the outcome of a question: one cost against one limit of one key.
 type item struct {
-	// question is normally the plan's. A stage may substitute a variant: the remainder of a denied cost, an overdraft, or
-	// one with the customer's custom limit.
+	// question is normally the plan's. A stage may substitute a variant: an overdraft, or one with the customer's
+	// custom limit.
 	*question
 	planned *question // the plan's
 	count   *count

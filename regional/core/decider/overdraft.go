@@ -56,7 +56,7 @@ func (t *task) overdraw(ctx context.Context) stage {
 		if it.over() {
 			q := *it.question
 			q.ask.Settle, q.ask.Debt = true, maxOverdraft(it)
-			if !t.e.cfg.ShadowMode {
+			if !t.inShadow {
 				q.treatment = usage.Capped
 			}
 			before[it], it.question = it.question, &q

@@ -103,13 +103,11 @@ type question struct {
 	// purpose and treatment are set only for a budget: see purpose.go.
 	purpose   usage.Purpose
 	treatment usage.Treatment
-	// isRemainder says that the rest of the cost is charged already: see denied_costs.go.
-	isRemainder bool
-	hold        holdPart     // zero unless it settles a hold: see holds.go
-	window      rules.Window // the fixed window, if the limit has one; left is the rest of its time
-	left        quota.Micros
-	ask         bucket.Ask
-	copies      cache.Handle // of its bucket, when the request was planned
+	hold      holdPart     // zero unless it settles a hold: see holds.go
+	window    rules.Window // the fixed window, if the limit has one; left is the rest of its time
+	left      quota.Micros
+	ask       bucket.Ask
+	copies    cache.Handle // of its bucket, when the request was planned
 }
 
 // owing returns the question for a bucket that may owe what is already spent, and a look that sees it. A sliding window has no debts,

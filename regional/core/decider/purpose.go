@@ -52,7 +52,7 @@ func (t *task) treatmentOf(c *claim, q *question) usage.Treatment {
 		return usage.Uncapped
 	case c.meter:
 		return usage.Metered
-	case c.rule.Shadow, t.e.cfg.ShadowMode: // all that is served counts
+	case c.rule.Shadow, t.inShadow: // all that is served counts
 		return usage.Uncapped
 	case q.limit.MaxDebt > 0, !mayOwe(q, &t.req):
 		return usage.Capped

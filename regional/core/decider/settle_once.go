@@ -2,7 +2,6 @@ package decider
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -79,7 +78,8 @@ func (s *Settlement) Take(ctx context.Context, partition int, mark enforce.Mark)
 	res, err := t.sendMarked(ctx, &t.last, mark)
 	t.updateCache(&t.last, &cache.Query{At: t.now, Asks: t.last.asks}, &res, err == nil)
 	if err != nil {
-		t.noteMarkedFailure(ctx, &res, err)
+		t.last.asks = nil // the store may still be reading them
+		t.noteFailure(ctx, &res, err)
 		return res, err
 	}
 	if res.Admitted {
@@ -89,7 +89,7 @@ func (s *Settlement) Take(ctx context.Context, partition int, mark enforce.Mark)
 	answered := res
 	answered.Verdicts = t.mergeVerdicts(&t.last, res.Verdicts)
 	answered.Admitted = true // by this take, or by the one that has written the mark
-	t.record(&answered)
+	t.setVerdicts(&answered)
 	return res, nil
 }
 
@@ -117,19 +117,6 @@ func (t *task) sendMarked(ctx context.Context, s *step, mark enforce.Mark) (enfo
 	return res, err
 }
 
-// noteMarkedFailure is diagnose for a take of a Settlement.
-func (t *task) noteMarkedFailure(ctx context.Context, res *enforce.TakeResult, err error) {
-	t.last.asks = nil // the store may still be reading them
-	t.unanswered = res.Unanswered
-	switch {
-	case errors.Is(err, enforce.ErrStale):
-		t.e.refresh(ctx, t.now, t.snap)
-	case t.timeoutOf(ctx, err) != deadlineTooShort:
-		t.e.cfg.Failed(err)
-		t.e.outage.Begin(t.now, res.Waited, t.e.noneAsleep(t.now))
-	}
-}
-
 // End keeps in memory what the takes have left uncharged, because a line had no table or no space. If into is not nil,
 // all partitions must have answered, and it gets the decision. The settlement must not be used afterwards.
 func (s *Settlement) End(ctx context.Context, into *enforce.Decision) {
@@ -137,8 +124,7 @@ func (s *Settlement) End(ctx context.Context, into *enforce.Decision) {
 	for i := range t.counts {
 		t.counts[i].charged = true // what no take has charged is left to the next plan
 	}
-	t.chargeMeters(ctx)
-	t.bufferRefunds()
+	t.record(ctx)
 	if into != nil {
 		t.observe(&t.enforced, false)
 		t.observe(&t.shadows, false)

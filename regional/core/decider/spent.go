@@ -22,7 +22,7 @@ import (
 //	otherwise                               not spent
 //
 // "May be spent" is a guess, and a guess is never billed. A rate limit is charged such a cost, as in
-// envoyproxy/ratelimit (denied_costs.go). A budget at most loses what it has left (budgets_use_up.go), and meters,
+// envoyproxy/ratelimit. A budget at most loses what it has left (budgets_use_up.go), and meters,
 // shadow budgets and balances are not charged.
 
 // markDeclaredCosts sets question.after for the costs that are spent according to `costs: after`, or to the request's
@@ -98,11 +98,8 @@ func (it *item) mayBeSpent() bool {
 	return followsProbe || it.limit.CountsDenied && it.count.cost > quota.Token && !it.count.isCheck
 }
 
-// countsDenied reports whether a limit is charged the whole cost as soon as the request is denied.
+// countsDenied reports whether a limit is charged the whole cost although the request is denied.
 func (it *item) countsDenied() bool { return it.after || !it.budget && it.mayBeSpent() }
-
-// isBillable reports whether a meter or a shadow budget records its cost, going by the verdicts so far.
-func (t *task) isBillable(it *item) bool { return t.serves(it) || it.after }
 
 // Under `costs: after`, a gateway reports the cost of a call that it has already served. Such a late cost must not be
 // dropped like a check when the gateway hangs up, or when the customer has earned a ban meanwhile. An operator's block

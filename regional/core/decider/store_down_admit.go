@@ -85,13 +85,9 @@ func (t *task) fallBack(ctx context.Context) stage {
 	if t.over() && slices.ContainsFunc(t.enforced.items, t.mayAdmitUnpaid) {
 		t.decideLocally(allowUnpaid)
 	}
-	next := stageAnswer
-	if t.deniedOnlyByTimeout() {
-		next = stageAnswerTimedOut
-	}
+	t.timedOut = t.deniedOnlyByTimeout()
 	t.observeFallback()
-	t.chargeDeniedLocally()
-	return next
+	return stageRecord
 }
 
 // paymentRule says whether a limit that nothing pays for may admit a request as an unpaid hit.
