@@ -31,7 +31,7 @@ func (t *task) answer(into *enforce.Decision) {
 	t.excuse()
 	n := len(t.plan.descriptors)
 	d := enforce.Decision{
-		Over: t.over(), Degraded: t.degraded, Waited: t.resumed, Prefetched: t.path == fastPath,
+		Over: t.over(), Degraded: t.degraded || t.owesStore, Waited: t.resumed, Prefetched: t.path == fastPath,
 		CheckOnly: t.isCheckOnly(), TimedOut: t.timedOut,
 		UnknownDomain: t.plan.descriptors[0].rule == nil && !t.snap.Set.HasDomain(t.req.Domain),
 		Statuses:      slices.Grow(into.Statuses[:0], n)[:n],

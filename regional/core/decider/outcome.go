@@ -33,6 +33,8 @@ type outcome struct {
 	timedOut bool          // Decision.TimedOut
 	// chargedDenied says that a limit was charged a cost that it has not admitted.
 	chargedDenied bool
+	// owesStore says that the in-memory fallback has taken such a cost for a rate limit.
+	owesStore bool
 
 	heldSince quota.Micros // the result of holdsBegin, 0 until it is needed
 }

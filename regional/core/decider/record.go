@@ -158,6 +158,7 @@ func (t *task) recordInMemory(ctx context.Context) {
 			late.question = &c.question
 			t.e.outage.Step(t.now, t.e.agents(), func(b outage.Buckets) { t.chargeLocally(b, &late) })
 			t.showCharge(&c, &late.v)
+			t.owesStore = true
 		}
 	}
 }

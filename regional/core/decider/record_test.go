@@ -114,6 +114,20 @@ func (g generatedRequest) run(t *testing.T, fault storeFault) (calls int) {
 	return store.calls
 }
 
+func TestADeniedCostReachesARateLimitAlthoughItsStoreCallFails(t *testing.T) {
+	w := newWorld(t, dialectRules)
+	w.fail = enforce.ErrStoreDown
+	dec := w.want("more than the limit", true, w.decide(15_000, d("team=a")))
+	if !dec.Degraded {
+		t.Errorf("have %+v", dec)
+	}
+	w.fail = nil
+	w.connect(1)
+	if err := w.e.Settle(t.Context()); err != nil || w.tokens("team=a") >= 0 {
+		t.Errorf("have %d tokens and the error %v, want a debt", w.tokens("team=a"), err)
+	}
+}
+
 func TestACostIsBilledOnceWhicheverStoreCallFails(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 30 {

@@ -142,14 +142,15 @@ func (tr *trackedRequest) fitsRate(have taking, want treatment) bool {
 		return have.charged == 0
 	}
 	least := cost
-	if want == countsUnbilled {
-		least -= quota.Token // the agent holds back a little, in case a lease still admits the request
+	most := cost
+	if isUnanswered && tr.paidRemotely > 0 { // the fallback's payment is made beside that of the call
+		most += cost
 	}
 	isPaidUnseen := tr.decision.Degraded || tr.decision.Prefetched || tr.unpaid > 0
 	if isUnanswered || isPaidUnseen || tr.metRemoval() {
 		least = 0
 	}
-	return least <= have.charged+have.beyondDebt && have.charged <= cost
+	return least <= have.charged+have.beyondDebt && have.charged <= most
 }
 
 // isAtMostCounted reports whether a limit has lost no more than the request's cost, and has billed none of it.

@@ -42,9 +42,12 @@ func (wl *budgetWorkload) checkStopped(call *gatewayCall) {
 	if w.has(draw.ProbesFirst) { // a probe passes while anything is left
 		least, most = limit, most+cost-1
 	}
-	served := wl.serveUntilDenied(call, most+others)
+	served := wl.serveUntilDenied(call, 2*(most+others))
 	// A quota group whose allowance comes too late is not charged, so that it can serve another call later.
 	most += min(call.waits*cost, others)
+	if w.has(draw.ProbesFirst) && call.route[0].Costs == draw.CostsUnset { // nor is an undeclared cost that it denies
+		most += call.lateDenials * cost
+	}
 	if w.keys[wl.keys[0]].first.InFixedWindows() && wl.mayHaveRenewed(wl.keys[0], began) {
 		return
 	}

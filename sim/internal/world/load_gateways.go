@@ -22,6 +22,8 @@ type gatewayCall struct {
 	work quota.Micros
 	// waits counts its requests that have waited for an allowance.
 	waits int64
+	// lateDenials counts its costs that were denied after such a wait, although the limit had them.
+	lateDenials int64
 }
 
 var _ = workloadActivity(draw.Gateways, (*budgetWorkload).callGateway, 200*millisecond, quota.Second)
@@ -99,6 +101,10 @@ func (wl *budgetWorkload) sendCost(call *gatewayCall, mode enforce.Mode, cost ui
 		tr.end(d, ok)
 		if d.Waited {
 			call.waits++
+		}
+		isLate := func(s enforce.Status) bool { return s.Over && s.Reason == enforce.LeaseEmpty }
+		if cost > 0 && d.Over && d.Waited && slices.ContainsFunc(d.Statuses, isLate) {
+			call.lateDenials++
 		}
 		done(ok && !d.Over)
 	})
