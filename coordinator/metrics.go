@@ -138,7 +138,7 @@ var (
 	descRules       = desc("quorate_rules_version", "Version of the rules.")
 	descOutstanding = desc("quorate_config_outstanding_regions", "Regions that have not confirmed the newest "+
 		"configuration, other than drained ones.")
-	descRulesOK     = desc("quorate_rules_in_force", "1 while the rules in effect match the --rules directory or "+
+	descRulesOK = desc("quorate_rules_in_force", "1 while the rules in effect match the --rules directory or "+
 		"servers; 0 if those are invalid, unavailable or different. Alert if it is 0 for a minute, "+
 		"and see the log for the cause.")
 	descSilence = desc("quorate_region_silence_seconds", "Time since an agent of the region last reported; "+

@@ -20,7 +20,9 @@ type limitName struct {
 	filter uint16
 }
 
-func nameOf(r *rules.Rule, l *rules.Limit) limitName { return limitName{owner: r.ID, name: l.KeyName()} }
+func nameOf(r *rules.Rule, l *rules.Limit) limitName {
+	return limitName{owner: r.ID, name: l.KeyName()}
+}
 
 func ownNameOf(entries, name string) limitName {
 	return limitName{owner: rules.Digest(entries), name: name, filter: ownFilterOf(entries)}

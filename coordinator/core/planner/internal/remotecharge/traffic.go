@@ -93,7 +93,7 @@ type regionLoad struct {
 	tokens    float64      // decays with each report
 	share     quota.Tokens // the burst of its standing share
 	weight    int64
-	beyond    backlog      // demand beyond the rate of its standing share
+	beyond    backlog // demand beyond the rate of its standing share
 	// rationedUntil is how long it counts as wanting more than its fair share.
 	rationedUntil quota.Micros
 }
