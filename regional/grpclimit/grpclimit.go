@@ -19,6 +19,7 @@ package grpclimit
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -31,6 +32,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/headers"
 	"github.com/quorate/quorate/regional/internal/problem"
+	"github.com/quorate/quorate/regional/internal/webgate"
 )
 
 // Config says how calls are counted.
@@ -42,6 +44,9 @@ type Config struct {
 	// Descriptors are the descriptors of a call: all of them are charged, or none. Each is a list of
 	// keys in the order of the rules.
 	Descriptors [][]Key
+	// Exclude has methods that pass uncounted, like "/shop.Orders/Ping", or "/shop.Status/*" for a whole service. gRPC's
+	// health checks always pass, because a probe has no token, and a busy server must not fail it.
+	Exclude []string
 	// Cost returns the cost of a call; 0 charges nothing. Nil means 1.
 	Cost func(c Call) uint64
 	// OnFailure says what to do with a call if nothing was decided. There is no default.
@@ -63,10 +68,14 @@ type Config struct {
 
 // Interceptor limits the calls of a server. It is safe for concurrent use.
 type Interceptor struct {
-	gate    *caller.Gate[Call]
-	style   headers.Style
-	explain bool
+	gate     *caller.Gate[Call]
+	style    headers.Style
+	explain  bool
+	excluded webgate.Paths
 }
+
+// healthChecks matches the methods of gRPC's health service.
+const healthChecks = "/grpc.health.v1.Health/*"
 
 // New returns the interceptor. The error is caller.ErrConfig and has all problems.
 func New(cfg Config) (*Interceptor, error) {
@@ -74,10 +83,15 @@ func New(cfg Config) (*Interceptor, error) {
 		Decide: cfg.Decide, Domain: cfg.Domain, Descriptors: cfg.Descriptors, Cost: cfg.Cost,
 		OnFailure: cfg.OnFailure, MaxDelay: cfg.MaxDelay, Logger: cfg.Logger,
 	})
+	excluded := append(webgate.Paths{healthChecks}, cfg.Exclude...)
+	if bad, isBad := excluded.FirstInvalid(); isBad {
+		err = errors.Join(err, fmt.Errorf("%w: cannot exclude %q: use a method like /shop.Orders/Ping, or /shop.Status/*",
+			caller.ErrConfig, bad))
+	}
 	if err != nil {
 		return nil, err
 	}
-	return &Interceptor{gate: gate, style: cfg.Headers.OrFull(), explain: cfg.Explain}, nil
+	return &Interceptor{gate: gate, style: cfg.Headers.OrFull(), explain: cfg.Explain, excluded: excluded}, nil
 }
 
 // Unary is a grpc.UnaryServerInterceptor.
@@ -100,6 +114,9 @@ func (i *Interceptor) Stream(srv any, stream grpc.ServerStream, info *grpc.Strea
 
 // admit returns nil if the call may be served, otherwise the status that ends it.
 func (i *Interceptor) admit(ctx context.Context, method string, set func(metadata.MD) error) error {
+	if i.excluded.Matches(method) {
+		return nil
+	}
 	call := Call{Context: ctx, Method: method}
 	d, err := i.gate.Ask(ctx, call)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -37,8 +38,27 @@ func (d *decider) decide(context.Context, enforce.Request) (enforce.Decision, er
 	return d.answer, d.err
 }
 
-// serve starts a health service behind the interceptor and returns a client of it.
+// renamed sends the calls of a health client to the service shop.Status, which has the same methods.
+type renamed struct{ *grpc.ClientConn }
+
+func (r renamed) Invoke(ctx context.Context, method string, req, reply any, options ...grpc.CallOption) error {
+	return r.ClientConn.Invoke(ctx, "/shop.Status/"+path.Base(method), req, reply, options...)
+}
+
+func (r renamed) NewStream(
+	ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption,
+) (grpc.ClientStream, error) {
+	return r.ClientConn.NewStream(ctx, desc, "/shop.Status/"+path.Base(method), options...)
+}
+
+// serve returns a client of the service shop.Status behind the interceptor.
 func serve(t *testing.T, cfg Config) healthpb.HealthClient {
+	t.Helper()
+	return healthpb.NewHealthClient(renamed{dial(t, cfg)})
+}
+
+// dial starts gRPC's health service and shop.Status behind the interceptor, and connects to them.
+func dial(t *testing.T, cfg Config) *grpc.ClientConn {
 	t.Helper()
 	limit, err := New(cfg)
 	if err != nil {
@@ -50,6 +70,7 @@ func serve(t *testing.T, cfg Config) healthpb.HealthClient {
 	}
 	server := grpc.NewServer(grpc.ChainUnaryInterceptor(limit.Unary), grpc.ChainStreamInterceptor(limit.Stream))
 	healthpb.RegisterHealthServer(server, health.NewServer())
+	server.RegisterService(statusService(), health.NewServer())
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(l) }()
 	conn, err := grpc.NewClient(l.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
@@ -63,7 +84,43 @@ func serve(t *testing.T, cfg Config) healthpb.HealthClient {
 			t.Error(err)
 		}
 	})
-	return healthpb.NewHealthClient(conn)
+	return conn
+}
+
+// statusService is the health service under the name shop.Status.
+func statusService() *grpc.ServiceDesc {
+	desc := healthpb.Health_ServiceDesc
+	desc.ServiceName = "shop.Status"
+	check := func(server any, ctx context.Context, decode func(any) error, limit grpc.UnaryServerInterceptor) (any, error) {
+		asStatus := func(ctx context.Context, req any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
+			return limit(ctx, req, &grpc.UnaryServerInfo{FullMethod: "/shop.Status/Check"}, next)
+		}
+		return healthpb.Health_ServiceDesc.Methods[0].Handler(server, ctx, decode, asStatus)
+	}
+	desc.Methods = []grpc.MethodDesc{{MethodName: "Check", Handler: check}}
+	return &desc
+}
+
+func TestHealthChecksAndExcludedMethodsPass(t *testing.T) {
+	by := &decider{err: enforce.ErrNoConfig}
+	cfg := Config{
+		Decide: by.decide, Domain: "api", Descriptors: [][]Key{{Method("method")}}, OnFailure: caller.Deny,
+		Exclude: []string{"/shop.Status/Watch"},
+	}
+	conn := dial(t, cfg)
+	for kind, r := range calls(t.Context(), healthpb.NewHealthClient(conn)) {
+		if r.err != nil {
+			t.Errorf("a health check, %s: %v", kind, r.err)
+		}
+	}
+	have := calls(t.Context(), healthpb.NewHealthClient(renamed{conn}))
+	if have["stream"].err != nil || status.Code(have["unary"].err) != codes.Unavailable {
+		t.Errorf("only Watch is excluded, but have %v", have)
+	}
+	cfg.Exclude = []string{"shop.Status"}
+	if _, err := New(cfg); !errors.Is(err, caller.ErrConfig) {
+		t.Errorf("have %v", err)
+	}
 }
 
 // calls makes a unary call and a stream, and returns the status and header metadata of each.

@@ -20,17 +20,27 @@ type Paths []string
 
 // Check returns an error for the first one that is neither.
 func (all Paths) Check() error {
-	for _, p := range all {
-		if !strings.HasPrefix(p, "/") || strings.Contains(strings.TrimSuffix(p, "/*"), "*") {
-			return fmt.Errorf("cannot exclude %q: use a path like /healthz, or /static/*", p)
-		}
+	if p, ok := all.FirstInvalid(); ok {
+		return fmt.Errorf("cannot exclude %q: use a path like /healthz, or /static/*", p)
 	}
 	return nil
 }
 
+// FirstInvalid returns the path that Check reports, if there is one.
+func (all Paths) FirstInvalid() (path string, ok bool) {
+	for _, p := range all {
+		if !strings.HasPrefix(p, "/") || strings.Contains(strings.TrimSuffix(p, "/*"), "*") {
+			return p, true
+		}
+	}
+	return "", false
+}
+
 // Has reports whether a request is for one of the paths, or below one of the folders.
-func (all Paths) Has(r *http.Request) bool {
-	path := r.URL.Path
+func (all Paths) Has(r *http.Request) bool { return all.Matches(r.URL.Path) }
+
+// Matches is Has for a path.
+func (all Paths) Matches(path string) bool {
 	matches := slices.ContainsFunc(all, func(p string) bool {
 		folder, isFolder := strings.CutSuffix(p, "*")
 		return p == path || isFolder && strings.HasPrefix(path, folder)
