@@ -99,14 +99,14 @@ func TestVariablesOfEnvoyproxyRatelimit(t *testing.T) {
 		{
 			"what belongs to the coordinators, or is different", map[string]string{
 				"RUNTIME_ROOT": "/data", "CONFIG_TYPE": "FILE", "USE_STATSD": "false", "GRPC_SERVER_TLS_CERT": "/c", "LIMIT_RESPONSE_HEADERS_ENABLED": "true",
-			}, nil, map[string]any{"headers": []any{"x-ratelimit", "envoyproxy"}}, []string{
+			}, nil, map[string]any{"headers": []any{"envoyproxy"}}, []string{
 				"variables RUNTIME_ROOT, CONFIG_TYPE are not used: the rules come from the coordinators", "GRPC_SERVER_USE_TLS is not true",
 			},
 		},
 		{
 			"the default name of a header, written out",
 			map[string]string{"LIMIT_RESPONSE_HEADERS_ENABLED": "true", "LIMIT_LIMIT_HEADER": "RateLimit-Limit"}, nil,
-			map[string]any{"headers": []any{"x-ratelimit", "envoyproxy"}}, nil,
+			map[string]any{"headers": []any{"envoyproxy"}}, nil,
 		},
 		{
 			"headers for each unit alone", map[string]string{"LIMIT_PER_UNIT_HEADERS_ENABLED": "true"}, nil,
