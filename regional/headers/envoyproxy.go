@@ -49,7 +49,7 @@ func appendAll(out []Header, d *enforce.Decision, s *enforce.Status, names Names
 
 // appendAmounts appends the limit of s, and its remainder if that is known.
 func appendAmounts(out []Header, d *enforce.Decision, s *enforce.Status, limitName, remainingName string) []Header {
-	out = append(out, Header{limitName, strconv.FormatUint(uint64(s.Limit.RequestsPerUnit), 10)})
+	out = append(out, Header{limitName, strconv.FormatUint(uint64(Size(s)), 10)})
 	left, isKnown := remainder(d, s)
 	if !isKnown {
 		return out

@@ -23,6 +23,7 @@
 package headers
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -104,7 +105,7 @@ func Render(d enforce.Decision, style Style, now time.Time) []Header {
 		if style.Epoch {
 			reset = epoch(now.Add(until(*bind)))
 		}
-		out = append(out, Header{Limit, strconv.FormatUint(uint64(bind.Limit.RequestsPerUnit), 10)})
+		out = append(out, Header{Limit, strconv.FormatUint(uint64(Size(bind)), 10)})
 		if !bind.Partial {
 			out = append(out, Header{Remaining, strconv.FormatUint(uint64(bind.Remaining), 10)}, Header{Reset, strconv.FormatInt(reset, 10)})
 		}
@@ -146,6 +147,13 @@ func Render(d enforce.Decision, style Style, now time.Time) []Header {
 		out = append(out, Header{Rule, printable(bind.Rule.ID)}, Header{Reason, string(bind.Reason)})
 	}
 	return out
+}
+
+// Size returns the limit of s as clients see it. They subtract what remains from it, so a larger burst, or a
+// remainder that includes a balance, takes the place of requests_per_unit. s must have a limit.
+func Size(s *enforce.Status) uint32 {
+	burst := uint32(min(s.Limit.Burst.Floor(), math.MaxUint32))
+	return max(s.Limit.RequestsPerUnit, burst, s.Remaining)
 }
 
 // isTooLarge reports whether d denies a cost that is above a whole limit.

@@ -97,7 +97,7 @@ func fromStatus(s *enforce.Status) *rls.RateLimitResponse_DescriptorStatus {
 		unit, multiplier := periodOf(s.Limit)
 		out.CurrentLimit = &rls.RateLimitResponse_RateLimit{
 			Name:            s.Limit.Name,
-			RequestsPerUnit: s.Limit.RequestsPerUnit,
+			RequestsPerUnit: max(s.Limit.RequestsPerUnit, uint32(s.Limit.Burst.Floor()), s.Remaining),
 			Unit:            unit,
 		}
 		if multiplier > 1 {

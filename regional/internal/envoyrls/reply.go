@@ -47,7 +47,7 @@ func writeStatus(m []byte, d *enforce.Decision, s *enforce.Status) []byte {
 			name = s.Rule.Name
 		}
 		m, at := begin(m, statusCurrentLimit)
-		m = appendNumber(m, limitRequestsPerUnit, uint64(s.Limit.RequestsPerUnit))
+		m = appendNumber(m, limitRequestsPerUnit, uint64(headers.Size(s)))
 		unit, multiplier := periodOf(s.Limit)
 		m = appendText(appendNumber(m, limitUnit, uint64(unit)), limitName, name)
 		if multiplier > 1 {

@@ -216,7 +216,7 @@ components:
       schema: {type: string}
 
   headers:
-    Limit: {description: requests_per_unit of the limit that the client reaches first., schema: &count {type: integer, format: int64, minimum: 0}}
+    Limit: {description: "requests_per_unit of the limit that the client reaches first, or its burst or remainder if that is larger.", schema: &count {type: integer, format: int64, minimum: 0}}
     Remaining: {description: Remaining quota across all regions. Absent if unknown in this region., schema: *count}
     Reset: {description: "Seconds until a bucket has one more hit, a fixed window ends, or a sliding window is empty; in a denial, the same as Retry-After. With `headers: epoch`, a Unix time.", schema: *count}
     RateLimit: {description: "Remaining quota of every limit, as in draft-ietf-httpapi-ratelimit-headers-11 (r, t) and -12 (a, w).", schema: &string {type: string}}
