@@ -48,7 +48,7 @@ func (t *tool) topCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&q.Sort, "sort", "used", "sort order: used (nearest to the limit), denied, or asked (demand)")
-	c.Flags().StringVar(&q.Find, "find", "", "only keys that contain this text")
+	c.Flags().StringVar(&q.Find, "find", "", "only keys that contain this text, or that have it as their secret")
 	c.Flags().Int32Var(&q.Limit, "limit", 10, "list at most this many keys")
 	c.Flags().BoolVarP(&watch, "watch", "w", false, "refresh every 2 seconds, until Ctrl-C")
 	// It fails only if the flag does not exist.

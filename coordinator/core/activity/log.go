@@ -30,7 +30,7 @@ type Log struct {
 	rules   map[string]ruleCounts // requests, by the id of the rule
 	ranking ruleRanking
 	denied  map[string]*ruleDenials // by the id of the rule
-	finds   map[string]quota.Micros
+	finds   map[string]recentSearch
 	bars    [3]float64   // by Order: what a new key must exceed
 	missed  quota.Micros // when a request came last that was not counted; at first, when the counts begin
 	busiest *entry       // shown if nobody chooses a key
@@ -49,7 +49,7 @@ type Log struct {
 func New() *Log {
 	return &Log{
 		keys: map[quota.Key]*entry{}, regions: map[string]*region{}, denied: map[string]*ruleDenials{},
-		rules: map[string]ruleCounts{}, finds: map[string]quota.Micros{}, missed: -earlier * quota.Second,
+		rules: map[string]ruleCounts{}, finds: map[string]recentSearch{}, missed: -earlier * quota.Second,
 		ranking: newRuleRanking(),
 	}
 }
@@ -266,8 +266,9 @@ func (l *Log) count(now, window quota.Micros, from sender, u *quota.Usage) *entr
 
 // isSought reports whether somebody looks for a text in the key.
 func (l *Log) isSought(k quota.Key) bool {
-	for text := range l.finds {
-		if strings.Contains(string(k), text) {
+	isInKey := func(part string) bool { return strings.Contains(string(k), part) }
+	for _, search := range l.finds {
+		if slices.ContainsFunc(search.parts, isInKey) {
 			return true
 		}
 	}

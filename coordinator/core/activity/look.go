@@ -248,10 +248,8 @@ func (e *entry) chart(now quota.Micros, from, to int64) (*Chart, int64) {
 func (l *Log) list(now quota.Micros, q Question) (all []Key) {
 	find := q.Find
 	sought := searchFor(find)
-	for _, part := range append([]string{rules.PartOfKey(find)}, sought.encoded...) {
-		if find != "" && (len(l.finds) < maxFinds || l.finds[part] > 0) {
-			l.finds[part] = now + wantedFor
-		}
+	if _, isKnown := l.finds[sought.id]; find != "" && (len(l.finds) < maxFinds || isKnown) {
+		l.finds[sought.id] = recentSearch{append([]string{rules.PartOfKey(find)}, sought.encoded...), now + wantedFor}
 	}
 	for _, e := range l.listed(now, q.Order) {
 		if len(all) == q.Limit {

@@ -52,9 +52,9 @@ func (l *Log) Tick(now, wall quota.Micros, led *ledger.Ledger, contacts []planne
 			delete(l.rules, id)
 		}
 	}
-	for text, until := range l.finds {
-		if now > until {
-			delete(l.finds, text)
+	for id, search := range l.finds {
+		if now > search.until {
+			delete(l.finds, id)
 		}
 	}
 	l.ageErasures(now)
