@@ -15,6 +15,8 @@ type Descriptor struct {
 	Line int
 	// Ranged and Hashed say that the descriptor has a `range`, and that it has `hash_value`.
 	Ranged, Hashed bool
+	// IgnoresCase says that the key has `ignore_case` in this domain, so that the value is folded.
+	IgnoresCase bool
 	// Open says that it matches several values, and PerValue that it also counts each of them separately.
 	Open, PerValue bool
 	// AsEnvoyproxy says that it and all below it have the dialect envoyproxy, so values count as sent.
@@ -26,7 +28,8 @@ type Descriptor struct {
 func (n *node) view() Descriptor {
 	return Descriptor{
 		Entry: Entry{n.key, n.value}, File: n.file, Line: n.line, Ranged: n.ranged, Hashed: n.hash,
-		Open: n.open(), PerValue: n.identifiesCustomer(), AsEnvoyproxy: n.asEnvoyproxy, node: n,
+		IgnoresCase: n.caseless,
+		Open:        n.open(), PerValue: n.identifiesCustomer(), AsEnvoyproxy: n.asEnvoyproxy, node: n,
 	}
 }
 

@@ -37,6 +37,10 @@ func literalWarning(d rules.Descriptor) string {
 	if d.Ranged || d.Value == "" {
 		return ""
 	}
+	if rules.IsTypedDigest(d.Value) && !d.Hashed {
+		return fmt.Sprintf("the value looks like a digest, but %s is not hashed here, so it is matched literally; "+
+			"set `hash_value: true`, or write the value itself", strictyaml.Quote(d.Key))
+	}
 	network, isNetwork := normal.ParseNetwork(d.Value)
 	if isNetwork && d.Key == remoteAddressKey && !d.AsEnvoyproxy { // it matches in any spelling
 		return ""
@@ -51,7 +55,7 @@ func literalWarning(d rules.Descriptor) string {
 	guess := notation.Of(d.Key, d.Value)
 	subject := strictyaml.Quote(d.Value)
 	if guess.Kind == notation.PlainText {
-		return ""
+		return requestValueWarning(d)
 	}
 	if d.Hashed && guess.Kind != notation.Unexpanded { // it may be a secret
 		guess.Suggestions = nil
