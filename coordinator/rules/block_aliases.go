@@ -5,9 +5,10 @@ import (
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules/internal/caseless"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
-// Blocks match a request as it was sent, but the rules may count it under another spelling: /Login as /login, and an
+// Blocks match a request as it was sent, but the rules may count it under another spelling: /Login?a as /login, and an
 // IPv6 address as its network. Offences add up under that spelling, and so the ban has it too.
 
 // HasAliases reports whether a request's entries may be counted under another spelling. It allocates nothing.
@@ -16,7 +17,7 @@ func (s *Set) HasAliases(entries []Entry) bool {
 }
 
 func (s *Set) mayRecaseOrFold(entries []Entry) bool {
-	return s.mayRecase(entries) || slices.ContainsFunc(entries, hasPathWithCapitals)
+	return s.mayRecase(entries) || s.mayDifferInSlash(entries) || slices.ContainsFunc(entries, hasPathWithCapitals)
 }
 
 // Offender returns the entries for BanKey, given a request's arranged entries.
@@ -58,27 +59,33 @@ func (n *node) groupsAddresses() bool {
 	return n.ranged && !network.IsSingleIP()
 }
 
-// recased returns arranged entries with their paths in the case of the rule, and in the case in which its rate limits
+// recased returns arranged entries with their paths in the spelling of the rule, and in that in which its rate limits
 // count them. All else stays unresolved.
 func (s *Set) recased(domain string, entries []Entry, sources []Source) (recased, folded []Entry) {
 	if s == nil || !s.mayRecaseOrFold(entries) {
 		return entries, entries
 	}
 	resolved := s.Resolve(domain, entries, sources)
-	return inCaseOf(entries, resolved), inCaseOf(entries, s.Match(domain, resolved).FoldedPaths(resolved))
+	counted := s.Match(domain, resolved).FoldedPaths(resolved)
+	return spelledLike(entries, sources, resolved), spelledLike(entries, sources, counted)
 }
 
-// inCaseOf returns a copy of entries whose paths have the case of the same paths in model.
-func inCaseOf(entries, model []Entry) []Entry {
-	recased := slices.Clone(entries)
-	for i, e := range model {
+// spelledLike returns a copy of entries with the paths of model. A path from a source takes only their case, because
+// its source has made it the same for all requests.
+func spelledLike(entries []Entry, sources []Source, model []Entry) []Entry {
+	respelled := withPathsOf(entries, model)
+	for i, e := range respelled {
 		sent := entries[i].Value
+		if e.Value == sent || formOf(sources, e.Key, normal.Path) == 0 {
+			continue
+		}
+		respelled[i].Value = sent
 		counted := e.Value[:min(len(e.Value), len(sent))] // the rule may add a trailing slash
-		if isPath(sent) && caseless.Path(counted) == caseless.Path(sent) {
-			recased[i].Value = counted
+		if caseless.Path(counted) == caseless.Path(sent) {
+			respelled[i].Value = counted
 		}
 	}
-	return recased
+	return respelled
 }
 
 // EachOfAliases is EachFrom for the other spellings of a request's arranged entries. The network of an address finds

@@ -32,7 +32,7 @@ func (s *Set) Conceal(domain string, entries []Entry, o Override) (concealed []E
 		if digests == nil {
 			digests = make([]string, len(entries))
 		}
-		digests[i] = Digest(e.Value)
+		digests[i] = encodings[i].digestOf(e.Value)
 		concealed[i].Value = encodings[i].pattern
 	}
 	return concealed, digests

@@ -98,15 +98,19 @@ func (s *Set) ClearCredentials() (lines []string) {
 
 // showsSecret reports whether the descriptor's `value` is one value of a key that its domain hashes.
 func (n *node) showsSecret(root *node) bool {
-	isPublic := n.hashWritten && !n.hash || isFlag(n.value)
+	isPublic := n.hashWritten && !n.hash || isFlag(n.value) || n.digest != ""
 	return root.hides[n.key] && n.keepsValues() && !n.open() && !isPublic
 }
 
-// secretAdvice never quotes the value.
-func secretAdvice(domain, key string) string {
-	return fmt.Sprintf("%s is hashed, but rules are stored in plain text, so this `value` would be readable. "+
-		"If it is a secret, remove this descriptor, and give it a custom limit with `quoratectl customers set` in the "+
-		"domain %s. If it is not, set `hash_value: false` here", quoted(key), quoted(domain))
+// secretAdvice never quotes the descriptor's value, but has its digest.
+func (n *node) secretAdvice() string {
+	instead := fmt.Sprintf("If it is a secret, write its digest: `{key: %s, value: \"=%s\", hash_value: true, …}`",
+		n.key, Digest(n.value))
+	if IsTypedDigest("=" + n.value) {
+		instead = "If it is the digest of a secret, put `=` before it. " + instead
+	}
+	return fmt.Sprintf("%s is hashed, but rules are stored in plain text, so this `value` would be readable. %s. "+
+		"If it is no secret, set `hash_value: false` here", quoted(n.key), instead)
 }
 
 // refuseSecrets refuses the new and changed descriptors that show a secret, except in the dialect envoyproxy, whose
@@ -128,7 +132,7 @@ func refuseSecrets(old, new *Set) error {
 					return
 				}
 			}
-			message := secretAdvice(domain, n.key) + toleratedAdvice
+			message := n.secretAdvice() + toleratedAdvice
 			problems = append(problems, Problem{File: n.file, Line: n.line, Message: message})
 		})
 	}
@@ -143,13 +147,11 @@ func refuseSecrets(old, new *Set) error {
 func (s *Set) SecretDoubts() (all Problems) {
 	for _, domain := range s.names {
 		root := s.domains[domain]
+		warned := map[[2]string]bool{}
 		root.walk(func(n *node) {
-			if !n.hashWritten || !n.showsSecret(root) {
-				return
-			}
-			p := Problem{File: n.file, Line: n.line, Message: secretAdvice(domain, n.key)}
-			if !slices.ContainsFunc(all, func(o Problem) bool { return o.File == p.File && o.Message == p.Message }) {
-				all = append(all, p)
+			if place := [2]string{n.file, n.key}; n.hashWritten && n.showsSecret(root) && !warned[place] {
+				warned[place] = true
+				all = append(all, Problem{File: n.file, Line: n.line, Message: n.secretAdvice()})
 			}
 		})
 	}

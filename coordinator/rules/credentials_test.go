@@ -124,7 +124,7 @@ func TestASecretInARuleIsRefused(t *testing.T) {
 		if err != nil && !strings.Contains(err.Error(), "`dialect: envoyproxy`") {
 			t.Errorf("%s: %v must name the dialect that lifts it", name, err)
 		}
-		if err != nil && (!strings.Contains(err.Error(), "customers set") || strings.Contains(err.Error(), "sk-")) {
+		if err != nil && (!strings.Contains(err.Error(), "write its digest") || strings.Contains(err.Error(), "sk-")) {
 			t.Errorf("%s: %v must say what to do, and quote no value", name, err)
 		}
 	}

@@ -53,6 +53,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 	n.emptyValue = sound && n.value == "" && fields.Get("value").Exists()
 	b.ignoreCase(n, domain, fields.Get("ignore_case"), fields.Get("value"))
 	b.chooseHashing(n, domain, item)
+	b.digestValue(n, fields.Get("value"))
 	rule.HashValue = n.hash
 	limit, limits := fields.Get("rate_limit"), fields.Get("rate_limits")
 	if limit.IsNull() {
@@ -133,7 +134,7 @@ func (b *builder) limits(rule *Rule, single, several field) {
 
 // encoding returns how keys have the values of entries that match the descriptor.
 func (n *node) encoding() encoding {
-	c := encoding{share: n.share, hash: n.hash, caseless: n.caseless}
+	c := encoding{share: n.share, hash: n.hash, caseless: n.caseless, digest: n.digest}
 	if n.pieces != nil {
 		c.pattern = n.value
 	}

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
@@ -72,7 +73,7 @@ func withDigests(all []encoding, digests []string) []encoding {
 	next := make([]encoding, len(digests))
 	copy(next, all)
 	for i, digest := range digests {
-		next[i].digest = digest
+		next[i].digest = cmp.Or(digest, next[i].digest)
 	}
 	return next
 }
@@ -102,7 +103,7 @@ func (n *node) indexDigests() {
 		if n.digests == nil {
 			n.digests = map[Entry]*node{}
 		}
-		n.digests[Entry{c.key, Digest(c.value)}] = c
+		n.digests[Entry{c.key, c.valueDigest()}] = c
 	}
 }
 

@@ -119,7 +119,7 @@ func (run *DryRun) under(plan *Rule) *DryRun {
 			next++
 		case n.hash:
 			e.Value = ""
-			digest = Digest(n.value)
+			digest = n.valueDigest()
 		}
 		whole.Entries = append(whole.Entries, e)
 		whole.Digests = append(whole.Digests, digest)

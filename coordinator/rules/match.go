@@ -32,7 +32,10 @@ type Set struct {
 	// caseless has the keys with ignore_case by domain. It is nil if there are none.
 	caseless map[string]caselessKeys
 	// These say that some node has the flag of the same name.
-	hasPaths, hasCapitals, hasNetworks bool
+	hasPaths, hasCapitals, hasSlashes, hasNetworks bool
+	hasAllowlist                                   bool
+	// digestValues has the keys and values of the descriptors that match by digest. It is nil if there are none.
+	digestValues map[Entry]bool
 }
 
 // node is one descriptor of a document, or the domain itself (the root). The tree has the
@@ -62,6 +65,13 @@ type node struct {
 	// hasPaths says that some child matches paths in any case, and hasCapitals that such a child is not in lowercase
 	// ASCII. hasNetworks says that some `remote_address` child has a network or an IPv6 address as its value.
 	hasPaths, hasCapitals, hasNetworks bool
+	// isPathLimit caches limitsPath, and hasPathLimits says that it holds for some child. hasSlashes says that such a
+	// child matches a path only with a trailing slash.
+	isPathLimit, hasPathLimits, hasSlashes bool
+	// digest is set if value is the digest of the secret that the descriptor matches. hasDigestValues says that some
+	// child has one.
+	digest          string
+	hasDigestValues bool
 	// asEnvoyproxy says that the descriptor and all below it have the dialect envoyproxy, so values count as sent.
 	asEnvoyproxy bool
 	// Only roots have hides, unmatched and comparison. hides has the keys whose values are hidden
@@ -203,7 +213,7 @@ func (n *node) label() string {
 // shown returns the value for people, or its digest if it is hidden. Patterns are not hidden.
 func (n *node) shown() string {
 	if n.hash && n.value != "" && !strings.Contains(n.value, "*") {
-		return "=" + Digest(n.value)
+		return "=" + n.valueDigest()
 	}
 	return n.value
 }
@@ -224,7 +234,7 @@ func (n *node) id(domain string) string {
 		if step.value != "" {
 			b.WriteByte('=')
 			shown := step.shown()
-			if rest, ok := strings.CutPrefix(step.value, "="); ok && shown == step.value {
+			if rest, ok := strings.CutPrefix(step.value, "="); ok && shown == step.value && step.digest == "" {
 				b.WriteString("%3D")
 				shown = rest
 			}

@@ -130,7 +130,7 @@ func (n *node) sample(tried int) Part {
 		p.Value = n.parent.placeholder(n, tried, func(s string) string { return s })
 	}
 	if n.hash && p.Value != "" || !n.share && len(p.Value) > maxValue {
-		p.Digest, p.Value = Digest(p.Value), ""
+		p.Digest, p.Value = n.encoding().digestOf(p.Value), ""
 		if p.Pattern = n.pieces != nil; p.Pattern {
 			p.Value = n.value
 		}

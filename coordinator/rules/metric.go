@@ -77,7 +77,7 @@ func (r *Rule) AppendMetricValue(dst []byte, entries []Entry) []byte {
 func (r *Rule) Shown(depth int, value string) string {
 	value = r.folded(depth, value)
 	if r.hides(depth, value) {
-		return r.encodings[depth].pattern + "=" + Digest(value)
+		return r.encodings[depth].pattern + "=" + r.encodings[depth].digestOf(value)
 	}
 	return value
 }

@@ -108,7 +108,7 @@ func TestSampleSaysWhatItSays(t *testing.T) {
 			Limit: visitor, RequestsPerUnit: 60, Unit: UnitMinute, Multiplier: 1, Enforcement: EnforcementLocalFirst,
 			Ban: &Ban{DenialsPerSecond: 20, After: 10 * time.Second, Within: time.Minute, For: 10 * time.Minute},
 		}}},
-		{ID: "shop/internal=true", Domain: "shop", Unlimited: true},
+		{ID: "shop/internal=true", Domain: "shop", Unlimited: true, Allowlist: true},
 		{ID: "closed/anyone", Domain: "closed", dialect: DialectQuorate, Limits: []Limit{
 			{Limit: plain(0, 1), Unit: UnitSecond, Multiplier: 1, ColdStartWait: DefaultColdStartWait},
 		}},

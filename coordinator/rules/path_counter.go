@@ -9,12 +9,13 @@ import (
 	"github.com/quorate/quorate/coordinator/rules/internal/caseless"
 )
 
-// A server that ignores case routes /auth/Token to /auth/token, so other capitals must not bring more tries. A rate
-// limit therefore counts a path in lower case, also where a wildcard or a descriptor without a value matches it. A
-// budget does not, because its accounts must not move. Nor does a hashed key, whose value may be a secret.
+// A server routes /auth/Token, /auth/token/ and /auth/token?a=1 to /auth/token, so they must not bring more tries. A
+// rate limit therefore counts a path in lower case and without its query and trailing slash, also where a wildcard or a
+// descriptor without a value matches it. A budget does not, because its accounts must not move. Nor does a hashed key,
+// whose value may be a secret.
 //
-// A custom or temporary limit belongs to the key under which it is stored. If that has capitals, the other spellings
-// are counted there too. So the coordinators need to know nothing of this.
+// A custom or temporary limit belongs to the key under which it is stored. If that has another spelling, all spellings
+// are counted there. So the coordinators need to know nothing of this.
 
 // storedSpelling is a descriptor with a path, for which a custom or temporary rate limit is stored.
 type storedSpelling struct {
@@ -26,6 +27,8 @@ type storedSpelling struct {
 func hasPathValue(e Entry) bool { return isPath(e.Value) }
 
 func hasPathWithCapitals(e Entry) bool { return mayDifferInCase(e, false) }
+
+func hasPathToFold(e Entry) bool { return hasPathWithCapitals(e) || hasQueryOrSlash(e) }
 
 // foldsPaths reports whether all agents of a cluster count paths in lower case.
 func foldsPaths(cluster quota.ClusterVersion) bool { return cluster >= quota.SettlementVersion }
@@ -57,13 +60,24 @@ func chooseSpelling(stored []storedSpelling, entries []Entry) []Entry {
 		if s.isTemporary {
 			n = 2
 		}
-		if slices.Equal(inCaseOf(entries, s.entries), entries) {
+		if slices.Equal(withPathsOf(entries, s.entries), entries) {
 			n++
 		}
 		return n
 	}
 	best := slices.MaxFunc(stored, func(a, b storedSpelling) int { return rank(a) - rank(b) })
-	return inCaseOf(entries, best.entries)
+	return withPathsOf(entries, best.entries)
+}
+
+// withPathsOf returns a copy of entries with the paths of model, which has the same keys.
+func withPathsOf(entries, model []Entry) []Entry {
+	respelled := slices.Clone(entries)
+	for i, e := range model {
+		if isPath(e.Value) && isPath(entries[i].Value) {
+			respelled[i].Value = e.Value
+		}
+	}
+	return respelled
 }
 
 // noteSpelling indexes a custom or temporary limit that replaces a limit of rule, if it is a rate limit for a path.
@@ -115,19 +129,19 @@ func (r *Rule) foldKey(k quota.Key) quota.Key {
 // FoldedPaths returns resolved entries that match r, which may be nil, with their paths as its rate limits count them
 // unless a limit is stored under another spelling. It returns entries itself if r has no rate limit.
 func (r *Rule) FoldedPaths(entries []Entry) []Entry {
-	if r == nil || !slices.ContainsFunc(r.Limits, func(l Limit) bool { return !l.IsBudget() }) {
+	if r == nil || !r.hasRateLimit() {
 		return entries
 	}
 	return r.foldPaths(entries)
 }
 
 func (r *Rule) foldPaths(entries []Entry) []Entry {
-	if r.dialect == DialectEnvoyproxy || !slices.ContainsFunc(entries, hasPathWithCapitals) {
+	if r.dialect == DialectEnvoyproxy || !slices.ContainsFunc(entries, hasPathToFold) {
 		return entries
 	}
 	folded := slices.Clone(entries)
 	for i, n := range r.node.path() {
-		if hasPathWithCapitals(entries[i]) {
+		if hasPathToFold(entries[i]) {
 			folded[i] = n.foldPath(entries[i])
 		}
 	}
@@ -137,21 +151,45 @@ func (r *Rule) foldPaths(entries []Entry) []Entry {
 // foldPath returns the one spelling of a path that the descriptor counts. The literals of its pattern keep their case,
 // so that the coordinators find the rule by the key.
 func (n *node) foldPath(e Entry) Entry {
-	if !n.open() || n.hash || n.share || n.caseless || len(e.Value) > maxValue {
+	if !n.open() || n.hash || n.share {
 		return e
+	}
+	// A shorter path may belong to another descriptor.
+	bare := barePath(e.Value)
+	if folded, ok := n.foldCase(Entry{e.Key, bare}); ok {
+		return folded
+	}
+	for _, path := range []string{bare + "/", e.Value} {
+		if folded, ok := n.foldCase(Entry{e.Key, path}); ok {
+			return folded
+		}
+	}
+	return e
+}
+
+// foldCase returns a path in the case in which the descriptor counts it. ok is false if it matches no such spelling.
+func (n *node) foldCase(e Entry) (folded Entry, ok bool) {
+	if len(e.Value) > maxValue {
+		return e, false
+	}
+	if n.caseless || !hasPathWithCapitals(e) {
+		return e, n.parent.child(e) == n
 	}
 	lower := caseless.Path(e.Value)
 	foldedPieces := strings.Split(caseless.Path(n.value), "*")
+	if n.pieces != nil && !fits(foldedPieces, lower) {
+		return e, false
+	}
 	// In lower case, the path may belong to another descriptor.
 	for _, value := range []string{lower, upperASCII(lower)} {
 		if n.pieces != nil {
 			value = overwriteLiterals(value, lower, foldedPieces, n.pieces)
 		}
 		if folded := (Entry{e.Key, value}); n.parent.child(folded) == n {
-			return folded
+			return folded, true
 		}
 	}
-	return e
+	return e, false
 }
 
 func withLowerCasePaths(entries []Entry) []Entry {

@@ -87,3 +87,24 @@ func TestAStoredLimitAppliesToAllSpellingsOfItsPath(t *testing.T) {
 		}
 	}
 }
+
+func TestAQueryOrATrailingSlashBringsNoFurtherCounter(t *testing.T) {
+	set := parseDescriptors(t, pathCounterRules)
+	for sent, want := range map[string]string{
+		"/auth/token?a=1": "path=/auth/token",
+		"/auth/Token/?a":  "path=/auth/token",
+		"/auth/?a":        "path=/auth/",
+		"/other//":        "path=/other",
+		"/?a=1":           "path=/",
+		"/x.php?a=1":      "path=/x.php",
+		"/peer/a?b":       "path=/peer/a?b",
+		"/auth/token?" + strings.Repeat("a", 300): "path=/auth/token",
+	} {
+		if have, _ := counterOf(t, set, quota.NewestVersion, Entry{"path", sent}, 0); have != want {
+			t.Errorf("%.30s: have %s, want %s", sent, have, want)
+		}
+	}
+	if have, _ := counterOf(t, set, quota.NewestVersion, Entry{"path", "/auth/a?b"}, 1); have != "path=/auth/a?b" {
+		t.Errorf("the account has moved to %s", have)
+	}
+}

@@ -44,13 +44,13 @@ func TestTheNormalFormOfARuleIsASecondTry(t *testing.T) {
 	for _, c := range []struct {
 		reason, entry, sourced, literal string // the last two are the keys, "" without a rule
 	}{
-		{"a final slash", "path=/help", "path=/help/", "path=/help"},
+		{"a final slash", "path=/help", "path=/help/", "path=/help/"},
 		{"an escape", "path=/menü", "path=/men%25C3%25BC", "path=/men%C3%BC"},
 		{"what is written comes first", "path=/both", "path=/both", "path=/both"},
 		{"a rule with a query is for no path", "path=/find", "path=/find", "path=/find"},
-		{"a pattern", "path=/7/edit", "path=/7/edit/", "path=/7/edit"},
+		{"a pattern", "path=/7/edit", "path=/7/edit/", "path=/7/edit/"},
 		{"an earlier pattern", "path=/first/edit", "path=/first/edit", "path=/first/edit"},
-		{"a later pattern", "path=/last/edit", "path=/last/edit/", "path=/last/edit"},
+		{"a later pattern", "path=/last/edit", "path=/last/edit/", "path=/last/edit/"},
 		{"capitals and a port", "host=www.books.test", "host=WWW.Books.test:8443", ""},
 		{"a pattern with capitals", "host=a.books.test", "host=a.Books.test", ""},
 		{"a network without its address", "ip=2001:db8:0:5::/64", "ip=2001:db8:0:5::/64", "ip=2001:db8:0:5::/64"},

@@ -113,7 +113,7 @@ func (t *tracer) traceExactValues(other, n *node, key string, keys tracedKeys) {
 // without a value it looks like that of a long value, so the key keeps its past while its own descriptor is gone.
 // Under a pattern it is a new key, which must not get the past of that pattern's other keys.
 func (t *tracer) traceDigestOf(named, n *node, keys tracedKeys) {
-	digest := Digest(named.value)
+	digest := named.valueDigest()
 	t.traceDigest(Part{Key: named.key, Digest: digest}, n, named.parent, keys)
 	if !t.exact {
 		return

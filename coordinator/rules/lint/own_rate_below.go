@@ -41,13 +41,17 @@ func hasEntryFor(entries []rules.Entry, key string) bool {
 // AdviseRate says which descriptor gives all keys of a customer other rates than r does. r is from RatesBelow, and
 // rates are from its ParseRate. The advice is empty unless sources are valid with that descriptor.
 //
-// It is a copy of the customer's level with their value. A counter or a hashed key forbids such a value, and then it is
-// a copy of their plan under another name.
+// It is a copy of the customer's level with their value, or its digest if the key is hashed. A counter forbids such a
+// value, and then it is a copy of their plan under another name.
 func AdviseRate(r *rules.Rule, sources []quota.Source, customer []rules.Entry, rates []quota.KeyLimit) string {
 	for depth, d := range slices.Backward(r.Descriptors()) {
 		i := slices.IndexFunc(customer, func(e rules.Entry) bool { return e.Key == d.Key })
-		if d.Value == "" && i >= 0 && !d.Hashed {
-			if text := copyOfLevel(r, sources, depth, customer[i].Value, rates); text != "" {
+		if d.Value == "" && i >= 0 {
+			value := customer[i].Value
+			if d.Hashed && value != "" && rules.DigestIn(value) == "" {
+				value = "=" + rules.Digest(value)
+			}
+			if text := copyOfLevel(r, sources, depth, value, rates); text != "" {
 				return fmt.Sprintf("add this beside %s in %s: %s", strictyaml.Quote(d.Key), r.File, text)
 			}
 		}

@@ -169,6 +169,7 @@ descriptors:
     value: "true"
     rate_limit:
       unlimited: true
+      allowlist: true   # no rate limit or ban applies to the other descriptors of the request either
 
 ---
 domain: closed

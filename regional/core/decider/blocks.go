@@ -20,20 +20,21 @@ func denyBlocked(e *Enforcer, s *snapshot, req *enforce.Request, into *enforce.D
 	if blocks == nil || req.Settle {
 		return false
 	}
-	blocked := func(d enforce.Descriptor) bool { _, is := blockStatus(e, blocks, s.Set, req, &d); return is }
+	blocked := func(d enforce.Descriptor) bool { _, is := blockStatus(e, blocks, s.Set, req, &d, false); return is }
 	if !slices.ContainsFunc(req.Descriptors, blocked) {
 		return false
 	}
+	ignoresBans := e.isSwitchedToShadow(req.Domain) || e.isAllowlisted(s, req)
 	d := enforce.Decision{Statuses: into.Statuses[:0]}
 	for i := range req.Descriptors {
-		status, is := blockStatus(e, blocks, s.Set, req, &req.Descriptors[i])
+		status, is := blockStatus(e, blocks, s.Set, req, &req.Descriptors[i], ignoresBans)
 		if !is {
 			entries := s.Set.Folded(req.Domain, req.Descriptors[i].Entries)
 			status = enforce.Status{Rule: s.Set.Match(req.Domain, entries), Reason: enforce.NotAsked}
 		}
 		d.Statuses, d.Over, d.Retry = append(d.Statuses, status), d.Over || is, max(d.Retry, status.Retry)
 	}
-	if !d.Over { // the block has ended between the two looks
+	if !d.Over { // it is a ban that does not apply, or the block has ended between the two looks
 		return false
 	}
 	if e.cfg.ShadowMode {
@@ -45,13 +46,13 @@ func denyBlocked(e *Enforcer, s *snapshot, req *enforce.Request, into *enforce.D
 
 // blockStatus returns the status of a descriptor if it is blocked. If several blocks deny it, the one that ends last counts.
 func blockStatus(
-	e *Enforcer, blocks *rules.Blocks, set *rules.Set, req *enforce.Request, d *enforce.Descriptor,
+	e *Enforcer, blocks *rules.Blocks, set *rules.Set, req *enforce.Request, d *enforce.Descriptor, ignoresBans bool,
 ) (s enforce.Status, is bool) {
 	if d.Refund {
 		return s, false
 	}
 	note := func(b quota.Block) bool {
-		if rules.IsBan(b.Key) && e.isSwitchedToShadow(req.Domain) {
+		if ignoresBans && rules.IsBan(b.Key) {
 			return true
 		}
 		if s.Never = b.Until == 0; !s.Never {

@@ -35,6 +35,8 @@ type matcher struct {
 	now   time.Duration
 	wall  quota.Micros     // Config.Wall, 0 before it was read
 	byKey map[claimKey]int // index in claims, nil while there are few
+	// isAllowlisted says that a descriptor matches an allowlist rule.
+	isAllowlisted bool
 	// meteredBy has, by a meter's key, the alternative (a descriptor in quota_mode) whose cost it counts.
 	meteredBy map[quota.Key]*planned
 }
@@ -98,6 +100,9 @@ func (m *matcher) findRules() {
 	}
 	if replaces {
 		m.replace()
+	}
+	if m.set.HasAllowlist() {
+		m.exemptAllowlisted()
 	}
 	if m.hasAlternatives {
 		m.findAlternatives()
@@ -169,12 +174,12 @@ func (m *matcher) isBudget(l *rules.Limit) bool {
 // add adds the cost of the descriptor with an index to the claims of its keys.
 func (m *matcher) add(d *planned, index int) {
 	first, hasMeters := len(m.questions), false
-	if d.limit != nil {
+	if d.limit != nil && !m.isExemptFrom(d.limit) {
 		m.addQuestion(d, d.limit, -1)
 	}
 	for i := range d.rule.Limits {
 		switch l := &d.rule.Limits[i]; {
-		case d.limit != nil && !slices.Contains(d.kept, i):
+		case d.limit != nil && !slices.Contains(d.kept, i), m.isExemptFrom(l):
 		case l.NeverDenies():
 			hasMeters = true
 		default:

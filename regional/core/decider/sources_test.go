@@ -20,7 +20,7 @@ descriptors:
 	w.want("from a source", false, w.decide(1, sourced))
 	w.want("from Envoy, into the same bucket", false, w.decide(1, d("path=/help/")))
 	w.want("which is empty now", true, w.decide(1, sourced))
-	w.want("a literal value has no second try", false, w.decide(1, d("path=/help")))
+	w.want("also for a literal value without the slash", true, w.decide(1, d("path=/help")))
 	w.want("in a range", false, w.decide(1, d("ip=192.0.2.1")))
 	w.want("each has a bucket", false, w.decide(1, d("ip=192.0.2.2")))
 	w.want("of its own", true, w.decide(1, d("ip=192.0.2.1")))

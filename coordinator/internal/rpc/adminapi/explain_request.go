@@ -114,6 +114,9 @@ func canLift(by, r *rules.Rule) bool {
 	if by.Domain != r.Domain || by.ID == r.ID || by.Shadow || r.Shadow || r.Unlimited {
 		return false
 	}
+	if by.Allowlist && slices.ContainsFunc(r.Limits, func(l rules.Limit) bool { return !l.IsBudget() }) {
+		return true
+	}
 	return isAlternative(by, r) || r.Name != "" && slices.Contains(by.Replaces, r.Name)
 }
 
