@@ -47,6 +47,8 @@ type link struct {
 	// access is Config.Access, and sentAccess its last result that this stream has carried.
 	access     func() *quoratev1.AccessReport
 	sentAccess *quoratev1.AccessReport
+	// unsentSettings is Config.Settings until this stream has carried it.
+	unsentSettings map[string]string
 
 	mu       sync.Mutex
 	queue    []received
@@ -119,7 +121,7 @@ func (u *Uplink) connect(ctx context.Context, endpoint string, conn connection) 
 	l := &link{
 		endpoint: endpoint, now: u.readNow, conn: conn, download: &u.download, stream: stream, cancel: cancel,
 		done: make(chan struct{}), wake: make(chan struct{}, 1), access: u.cfg.Access,
-		dryRuns: u.dryRuns, writing: make(chan struct{}, 1),
+		dryRuns: u.dryRuns, writing: make(chan struct{}, 1), unsentSettings: u.cfg.Settings,
 	}
 	go l.read()
 	return l, nil
@@ -228,6 +230,7 @@ func (l *link) send(r quota.SyncRequest) error {
 	m.FetchesChunks = true
 	m.AnswersDryRuns = true
 	m.Access = l.changedAccess()
+	m.Settings, l.unsentSettings = l.unsentSettings, nil
 	if err := l.write(m); err != nil {
 		// io.EOF means that the stream has ended; the reader knows why.
 		<-l.done

@@ -88,6 +88,8 @@ type Config struct {
 	ShadowMode bool
 	// ShadowDomains returns quota.SyncRequest.ShadowDomains. It may be nil.
 	ShadowDomains func() []string
+	// Settings are reported once on each stream.
+	Settings map[string]string
 	// Access returns the same pointer until the report changes. It may be nil.
 	Access func() *quoratev1.AccessReport
 	// DryRun decides a request without charging it, as decider.Enforcer.Look does. It may be nil.

@@ -112,6 +112,7 @@ func leaderChecks(f Facts) []check {
 	all = append(all, checkCaution(regions.GetCaution())...)
 	all = append(all, checkHolds(regions.GetRegions())...)
 	all = append(all, checkShadowMode(regions.GetRegions(), regions.GetShadowSwitches()...)...)
+	all = append(all, checkSettings(regions.GetSettings())...)
 	all = append(all, checkForeignRedis(regions.GetRegions())...)
 	all = append(all, checkSplitRedis(regions.GetRegions())...)
 	all = append(all, checkLeftovers(regions.GetRegions())...)

@@ -21,6 +21,7 @@ func (a adminService) ListRegions(
 	}
 	resp := &quoratev1.ListRegionsResponse{Development: a.cfg.Development}
 	resp.Refused, resp.Certificates = a.streams.List()
+	resp.Settings = a.streams.Settings()
 	evictions := a.streams.Evictions()
 	overloads := a.streams.Overloads()
 	split := a.streams.SplitRegions()

@@ -70,7 +70,8 @@ type stream struct {
 	redis     redisUse             // of its last sync
 	uncounted atomic.Uint32        // see Streams.Uncounted
 	shadow    atomic.Bool          // see Streams.ShadowAgents
-	expires   time.Time            // of the agent's certificate, zero without TLS
+	settings  atomic.Pointer[map[string]string]
+	expires   time.Time // of the agent's certificate, zero without TLS
 	access    atomic.Pointer[quoratev1.AccessReport]
 	out       *outbox
 	dryRuns   dryRuns

@@ -187,6 +187,7 @@ func (l leaseService) answer(ctx context.Context, st *stream, m *quoratev1.SyncR
 		return l.refuseOld(st, req.Seq, version), nil
 	}
 	st.setAccess(m.GetAccess())
+	st.setSettings(m.GetSettings())
 	l.streams.setObstacle(st, &req)
 	l.streams.setEviction(st, req.Eviction)
 	l.streams.setOverload(st, req.Overload)
