@@ -27,9 +27,9 @@ func TestGatewayOfThePage(t *testing.T) {
 			keepRunning(t, t.TempDir(), strings.Replace(b.Text, "9000", portOf(t, app), 1))
 			answers(t, "the application", "http://"+app)
 		case strings.HasPrefix(b.Text, "# try-envoy.yml"):
-			gateway = samples[0].ofThePage(t, "try-envoy.yml", b.Text)
+			gateway = samples[0].ofPage(t, gatewaysPage, "try-envoy.yml", b.Text)
 		case b.Language == "nginx":
-			gateway = samples[1].ofThePage(t, "try-nginx.conf", b.Text)
+			gateway = samples[1].ofPage(t, gatewaysPage, "try-nginx.conf", b.Text)
 		case b.Language == "console":
 			us := agents.Regions[0]
 			url := gateway.start(t, us.URL, us.GRPCAddr, app)
@@ -49,13 +49,13 @@ func TestGatewayOfThePage(t *testing.T) {
 	}
 }
 
-// ofThePage returns the gateway with a configuration of docs/gateways.md, and the page's command for that file.
-func (s sample) ofThePage(t *testing.T, file, config string) sample {
+// ofPage returns the gateway with a configuration of a page, and the page's command for that file.
+func (s sample) ofPage(t *testing.T, page, file, config string) sample {
 	t.Helper()
 	command := regexp.MustCompile("`(?:sudo )?(" + s.name + " [^`]*" + regexp.QuoteMeta(file) + "[^`]*)`")
-	found := command.FindStringSubmatch(harness.Read(t, gatewaysPage))
+	found := command.FindStringSubmatch(harness.Read(t, page))
 	if found == nil {
-		t.Fatalf("docs/gateways.md does not say how to start %s with %s", s.name, file)
+		t.Fatalf("%s does not say how to start %s with %s", page, s.name, file)
 	}
 	dir := t.TempDir()
 	harness.Write(t, dir, file, config)
