@@ -1,8 +1,6 @@
 package main
 
 import (
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/cmd/internal/cli"
 	"github.com/quorate/quorate/cmd/internal/smallfile"
+	"github.com/quorate/quorate/cmd/quoratectl/internal/site"
 	"github.com/quorate/quorate/coordinator/identity"
 	"github.com/quorate/quorate/coordinator/text/shell"
 )
@@ -186,14 +185,14 @@ func (o *certs) issue(ca *identity.Authority, text string, hosts []string) (issu
 	}
 	name := o.path(strings.ReplaceAll(id.Path(), "/", "-"))
 	existing, _ := smallfile.Read(name+".crt", smallfile.PEM) // usually there is none
-	if old := parseCertificate(existing); old != nil {
+	if old := site.ParseCertificate(existing); old != nil {
 		// operator/shop/ci and operator/shop-ci have the same file name.
 		if owner, err := identity.Of(old); err == nil && owner.Path() != id.Path() {
 			err := fmt.Errorf("%s.crt belongs to %s, not to %s; nothing was written", name, owner.Path(), id.Path())
 			return issued{}, cli.Fail(cli.Usage, err, "Choose another name, or move that certificate and its key.")
 		}
 		if len(hosts) == 0 {
-			hosts = hostsOf(old)
+			hosts = site.HostsOf(old)
 		}
 	}
 	made, err := ca.Issue(id, hosts, life)
@@ -202,7 +201,7 @@ func (o *certs) issue(ca *identity.Authority, text string, hosts []string) (issu
 	}
 	m := issued{pair: pair{name + ".crt", name + ".key", made}, ID: id.URI().String(), Expires: time.Now().Add(life).UTC().Truncate(time.Second), For: id.String()}
 	m.Hosts = hosts
-	m.Serial = fmt.Sprintf("%X", parseCertificate(made.Cert).SerialNumber.Bytes())
+	m.Serial = fmt.Sprintf("%X", site.ParseCertificate(made.Cert).SerialNumber.Bytes())
 	program := "quoratectl"
 	switch id.Role {
 	case identity.Coordinator:
@@ -216,24 +215,6 @@ func (o *certs) issue(ca *identity.Authority, text string, hosts []string) (issu
 	}
 	m.Use = program + " " + shell.Join("--tls-cert", m.Cert, "--tls-key", m.Key, "--tls-ca", o.path("ca.crt"))
 	return m, nil
-}
-
-// parseCertificate returns the first certificate in PEM text, or nil.
-func parseCertificate(text []byte) *x509.Certificate {
-	block, _ := pem.Decode(text)
-	if block == nil {
-		return nil
-	}
-	c, _ := x509.ParseCertificate(block.Bytes) // nil after an error
-	return c
-}
-
-func hostsOf(old *x509.Certificate) []string {
-	hosts := old.DNSNames
-	for _, ip := range old.IPAddresses {
-		hosts = append(hosts, ip.String())
-	}
-	return hosts
 }
 
 func (o *certs) valid() error {

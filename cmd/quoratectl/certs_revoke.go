@@ -134,7 +134,7 @@ func (o *certs) warnOfRevoked(made []issued, stderr io.Writer) {
 	text, _ := smallfile.ReadText(path, smallfile.PEM) // there may be no list
 	list, _ := revoke.Parse(text)                      // its valid lines count
 	for _, m := range made {
-		if err := list.Check(parseCertificate(m.pem.Cert)); err != nil {
+		if err := list.Check(site.ParseCertificate(m.pem.Cert)); err != nil {
 			fmt.Fprintf(stderr, "warning: %v in %s, so its new certificate is refused too; use another name\n", err, path)
 		}
 	}

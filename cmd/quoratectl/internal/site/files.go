@@ -18,10 +18,12 @@ import (
 
 // The output directories that do not belong to a machine.
 const (
-	CAFolder       = "ca"
-	OperatorFolder = "operator"
-	BillingFolder  = "billing"
-	ClientsFolder  = "clients"
+	CAFolder         = "ca"
+	OperatorFolder   = "operator"
+	BillingFolder    = "billing"
+	ClientsFolder    = "clients"
+	RedisFolder      = "redis"
+	PrometheusFolder = "prometheus"
 )
 
 // RevokedFile is the name of the revocation list, in the directories of the CA and of each machine.
@@ -89,18 +91,27 @@ func (s *Site) Files(trustDomain, operator string) (map[string]File, error) {
 
 	for _, c := range s.Coordinators {
 		name := b.issueCertificate(c.Folder(), "coordinator/"+c.Node, append([]string{c.Host}, s.APINames...)...)
-		b.render(c.Folder(), "coordinator.yaml", secretMode, name, c)
+		b.render(c.Folder(), coordinatorFile, secretMode, name, c)
 		b.add(c.Folder(), "webhook.secret", []byte(webhookSecret+"\n"), secretMode)
 	}
+	passwords := map[string][]byte{}
+	for _, region := range s.Regions {
+		passwords[region] = newRedisPassword()
+	}
 	for _, a := range s.Agents {
+		if s.HasRedisPassword(a) {
+			b.add(a.Folder(), redisPasswordFile, passwords[a.Region], secretMode)
+		}
 		name := b.issueCertificate(a.Folder(), "agent/"+a.Region+"/"+a.Name, a.Host)
-		b.render(a.Folder(), "agent.yaml", secretMode, name, a)
+		b.render(a.Folder(), agentFile, secretMode, name, a)
 		b.add(a.Folder(), "client-token", []byte(clientToken+"\n"), secretMode)
 	}
 	b.render(OperatorFolder, "ctl", executableMode, b.issueCertificate(OperatorFolder, "operator/"+operator), nil)
 	b.issueCertificate(BillingFolder, "billing/system")
 	b.add(BillingFolder, "webhook.secret", []byte(webhookSecret), secretMode)
 	b.add(ClientsFolder, "client-token", []byte(clientToken), secretMode)
+	b.addRedisFiles(s.Agents)
+	b.addPrometheusFiles()
 	return b.files, errors.Join(b.problems...)
 }
 
@@ -119,7 +130,7 @@ func (b *builder) issueCertificate(dir, subject string, hosts ...string) string 
 	}
 	pem, err := b.ca.Issue(id, hosts, year)
 	b.problems = append(b.problems, err)
-	name := strings.ReplaceAll(id.Path(), "/", "-")
+	name := certificateName(id.Path())
 	b.add(dir, name+".crt", pem.Cert, publicMode)
 	b.add(dir, name+".key", pem.Key, secretMode)
 	b.add(dir, "ca.crt", b.caCert, publicMode)
@@ -129,8 +140,12 @@ func (b *builder) issueCertificate(dir, subject string, hosts ...string) string 
 
 // render executes a template for one process, and adds the result to dir.
 func (b *builder) render(dir, name string, mode fs.FileMode, certificate string, process any) {
+	b.add(dir, name, b.execute(name, certificate, process), mode)
+}
+
+func (b *builder) execute(template, certificate string, process any) []byte {
 	var text bytes.Buffer
 	data := map[string]any{"Site": b.Site, "Certificate": certificate, "Process": process}
-	b.problems = append(b.problems, templates.ExecuteTemplate(&text, name, data))
-	b.add(dir, name, text.Bytes(), mode)
+	b.problems = append(b.problems, templates.ExecuteTemplate(&text, template, data))
+	return text.Bytes()
 }

@@ -49,6 +49,9 @@ func checkHost(host string) error {
 
 func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
 
+// HasName reports whether other machines reach this one by a DNS name.
+func (m Machine) HasName() bool { return net.ParseIP(m.Host) == nil && !isLoopback(m.Host) }
+
 // Address returns HOST:PORT.
 func (m Machine) Address(port int) string { return net.JoinHostPort(m.Host, strconv.Itoa(port)) }
 
@@ -58,7 +61,8 @@ func (m Machine) Folder() string {
 	if m.port != 0 {
 		return fmt.Sprint(name, "_", m.port)
 	}
-	if slices.Contains([]string{CAFolder, OperatorFolder, BillingFolder, ClientsFolder}, name) {
+	reserved := []string{CAFolder, OperatorFolder, BillingFolder, ClientsFolder, RedisFolder, PrometheusFolder}
+	if slices.Contains(reserved, name) {
 		return name + "_host"
 	}
 	return name

@@ -1,8 +1,8 @@
-// Package site generates the files for the machines of a new cluster, for quoratectl init. It does not write them to
-// disk.
+// Package site generates the files for the machines of a cluster, for quoratectl init. It does not write them to disk.
 //
 // A Request is the operator's input. New validates it and returns a Site, whose Files are consistent: every address in
-// the settings is covered by the certificate of the process that serves it.
+// the settings is covered by the certificate of the process that serves it. For a directory that exists,
+// NewUpdate returns the files that change, and the steps that bring them to the running cluster.
 package site
 
 import (
@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules/normal"
 )
 
 // Request holds the flags of quoratectl init.
@@ -26,6 +27,13 @@ type Request struct {
 	// APINames are additional host names of the billing API.
 	APINames   []string
 	WebhookURL string
+	// TrustedProxies are the addresses and networks of the load balancers in front of the gateways.
+	TrustedProxies []string
+	// Operator and TrustDomain are for NewUpdate, which refuses those of another cluster. They are empty if not given.
+	Operator, TrustDomain string
+	// Replace has machines as OLD=HOST[:PORT], and Renew asks for new certificates. Both are only for NewUpdate.
+	Replace []string
+	Renew   bool
 	// Dir is the absolute path of the output directory.
 	Dir string
 }
@@ -35,9 +43,10 @@ type Site struct {
 	Coordinators []Coordinator
 	Agents       []Agent
 	// Regions lists the agents' regions, sorted.
-	Regions    []string
-	APINames   []string
-	WebhookURL string
+	Regions        []string
+	APINames       []string
+	WebhookURL     string
+	TrustedProxies []string
 	// Local is set if all hosts are loopback addresses. The files are then used in place.
 	Local bool
 	dir   string
@@ -67,8 +76,9 @@ const (
 
 // New validates a request, and returns its site or the validation errors.
 func New(r Request) (*Site, error) {
-	s := &Site{APINames: r.APINames, WebhookURL: r.WebhookURL, dir: r.Dir}
-	if err := errors.Join(s.addCoordinators(r.Coordinators), s.addAgents(r.Agents), s.checkBilling()); err != nil {
+	s := &Site{APINames: r.APINames, WebhookURL: r.WebhookURL, TrustedProxies: r.TrustedProxies, dir: r.Dir}
+	err := errors.Join(s.addCoordinators(r.Coordinators), s.addAgents(r.Agents), s.checkBilling(), s.checkTrustedProxies())
+	if err != nil {
 		return nil, err
 	}
 	s.splitSharedHosts()
@@ -86,22 +96,28 @@ func (s *Site) addCoordinators(specs []string) error {
 	}
 	var problems []error
 	for i, spec := range specs {
-		node, address, named := strings.Cut(spec, "=")
-		if !named {
-			node = fmt.Sprint("n", i+1)
-			address = spec
+		c, err := parseCoordinator(spec, fmt.Sprint("n", i+1))
+		if slices.ContainsFunc(s.Coordinators, func(other Coordinator) bool { return other.Node == c.Node }) {
+			err = fmt.Errorf("--coordinators %s: node %s is specified twice", spec, c.Node)
 		}
-		m, port, err := parseAddress(address, coordinatorPort)
-		if slices.ContainsFunc(s.Coordinators, func(c Coordinator) bool { return c.Node == node }) {
-			err = fmt.Errorf("node %s is specified twice", node)
-		}
-		if err != nil {
-			problems = append(problems, fmt.Errorf("--coordinators %s: %w", spec, err))
-		}
-		c := Coordinator{Machine: m, Node: node, GRPC: port, Raft: port + 1, Admin: port + 80, API: port + 90}
+		problems = append(problems, err)
 		s.Coordinators = append(s.Coordinators, c)
 	}
 	return errors.Join(problems...)
+}
+
+// parseCoordinator parses [NODE=]HOST[:PORT].
+func parseCoordinator(spec, defaultName string) (Coordinator, error) {
+	node, address, named := strings.Cut(spec, "=")
+	if !named {
+		node = defaultName
+		address = spec
+	}
+	m, port, err := parseAddress(address, coordinatorPort)
+	if err != nil {
+		err = fmt.Errorf("--coordinators %s: %w", spec, err)
+	}
+	return Coordinator{Machine: m, Node: node, GRPC: port, Raft: port + 1, Admin: port + 80, API: port + 90}, err
 }
 
 func (s *Site) addAgents(specs []string) error {
@@ -111,25 +127,48 @@ func (s *Site) addAgents(specs []string) error {
 	var problems []error
 	count := map[string]int{}
 	for _, spec := range specs {
-		region, address, named := strings.Cut(spec, "=")
-		if !named {
-			problems = append(problems, fmt.Errorf("--agents %s: prefix the host with its region, like us=%[1]s", spec))
-			continue
-		}
-		m, port, err := parseAddress(address, agentPort)
-		if err := errors.Join(err, quota.CheckRegion(region)); err != nil {
-			problems = append(problems, fmt.Errorf("--agents %s: %w", spec, err))
-		}
-		count[region]++
-		a := Agent{Machine: m, Region: region, HTTP: port, GRPC: port + 1, Admin: agentAdminPort}
-		a.Name = fmt.Sprint(region, "-", count[region])
-		if port != agentPort {
-			a.Admin = port + 2
-		}
+		a, err := parseAgent(spec)
+		problems = append(problems, err)
+		count[a.Region]++
+		a.Name = fmt.Sprint(a.Region, "-", count[a.Region])
 		s.Agents = append(s.Agents, a)
 	}
-	s.Regions = slices.Sorted(maps.Keys(count))
+	s.listRegions()
 	return errors.Join(problems...)
+}
+
+// parseAgent parses REGION=HOST[:PORT]. The agent has no name and no Redis yet.
+func parseAgent(spec string) (Agent, error) {
+	region, address, named := strings.Cut(spec, "=")
+	if !named {
+		return Agent{}, fmt.Errorf("--agents %s: prefix the host with its region, like us=%[1]s", spec)
+	}
+	m, port, err := parseAddress(address, agentPort)
+	if err := errors.Join(err, quota.CheckRegion(region)); err != nil {
+		return Agent{}, fmt.Errorf("--agents %s: %w", spec, err)
+	}
+	a := Agent{Machine: m, Region: region, HTTP: port, GRPC: port + 1, Admin: agentAdminPort}
+	if port != agentPort {
+		a.Admin = port + 2
+	}
+	return a, nil
+}
+
+func (s *Site) listRegions() {
+	regions := map[string]bool{}
+	for _, a := range s.Agents {
+		regions[a.Region] = true
+	}
+	s.Regions = slices.Sorted(maps.Keys(regions))
+}
+
+func (s *Site) checkTrustedProxies() error {
+	for _, text := range s.TrustedProxies {
+		if _, ok := normal.ParseNetwork(text); !ok {
+			return fmt.Errorf("--trusted-proxies: %q is not an IP address or a network; use a value like 10.0.0.0/8", text)
+		}
+	}
+	return nil
 }
 
 // splitSharedHosts gives processes of the same kind on one host separate directories, because their file names collide.
@@ -204,7 +243,7 @@ func (s *Site) checkPorts() error {
 		host := strings.Replace(m.Host, "localhost", "127.0.0.1", 1)
 		for _, port := range ports {
 			address := net.JoinHostPort(host, strconv.Itoa(port))
-			if other, taken := owners[address]; taken {
+			if other, taken := owners[address]; taken && port != 0 {
 				problems = append(problems, fmt.Errorf("%s and %s would both listen on %s; give one of them another "+
 					"machine, or a port like %s", other, owner, m.Address(port), m.Address(ports[0]+100)))
 				return
@@ -255,14 +294,6 @@ func (s *Site) Listen(m Machine, port int) string {
 		return m.Address(port)
 	}
 	return fmt.Sprint(":", port)
-}
-
-// ListenLocally returns the listen address for a loopback-only port.
-func (s *Site) ListenLocally(m Machine, port int) string {
-	if s.Local {
-		return m.Address(port)
-	}
-	return fmt.Sprint("127.0.0.1:", port)
 }
 
 // InitialCluster returns the value of the initial_cluster setting.

@@ -3,6 +3,7 @@ package site
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/coordinator/text/shell"
@@ -18,6 +19,12 @@ type Folder struct {
 
 // Folders returns the output directories in the order in which they are needed. dir is the value of --dir, as typed.
 func (s *Site) Folders(dir string) (all []Folder) {
+	if slices.ContainsFunc(s.Agents, s.HasRedisPassword) {
+		all = append(all, Folder{
+			Path: path.Join(dir, RedisFolder), For: "Redis: the lines for each region's redis.conf, with its password",
+			Commands: []string{},
+		})
+	}
 	for _, m := range s.Machines() {
 		all = append(all, s.machineFolder(dir, m))
 	}
@@ -32,6 +39,9 @@ func (s *Site) Folders(dir string) (all []Folder) {
 		Folder{
 			Path: path.Join(dir, OperatorFolder), For: "you; its ctl is quoratectl for this cluster",
 			Commands: []string{shell.Quote(path.Join(dir, OperatorFolder, "ctl")) + " doctor"},
+		},
+		Folder{
+			Path: path.Join(dir, PrometheusFolder), For: "Prometheus: its jobs, and their targets", Commands: []string{},
 		},
 		Folder{
 			Path: billing, For: "your billing system: its certificate, and the secret that signs webhooks",
@@ -62,30 +72,37 @@ func (s *Site) machineFolder(dir string, m Machine) Folder {
 		}
 	}
 	f := Folder{Path: path.Join(dir, m.Folder()), For: strings.Join(processes, " and ")}
-	remote := "root@" + m.Host
 	if !s.Local {
-		target := remote
-		if strings.Contains(m.Host, ":") {
-			target = "root@[" + m.Host + "]"
-		}
 		files := shell.Quote(f.Path)
 		if s.Packaged(m) { // the package has already created the directory
 			files += "/*"
 		}
-		f.Commands = append(f.Commands, "scp -rp "+files+" "+shell.Quote(target+":"+s.ConfigDir(m)))
+		f.Commands = append(f.Commands, "scp -rp "+files+" "+shell.Quote(s.target(m)))
 	}
 	if s.Packaged(m) {
 		start := fmt.Sprintf("chown -R quorate %s && systemctl enable --now quorate-%s",
 			s.ConfigDir(m), strings.Join(programs, " quorate-"))
-		f.Commands = append(f.Commands, "ssh "+remote+" "+shell.Quote(start))
+		f.Commands = append(f.Commands, ssh(m, start))
 		return f
 	}
 	for _, p := range programs {
 		start := fmt.Sprintf("quorate-%s --config %s", p, shell.Quote(path.Join(s.ConfigDir(m), p+".yaml")))
 		if !s.Local {
-			start = "ssh " + remote + " " + shell.Quote(start)
+			start = ssh(m, start)
 		}
 		f.Commands = append(f.Commands, start+" &")
 	}
 	return f
 }
+
+// target returns a machine's directory of settings, as scp takes it.
+func (s *Site) target(m Machine) string {
+	host := m.Host
+	if strings.Contains(host, ":") {
+		host = "[" + host + "]"
+	}
+	return "root@" + host + ":" + s.ConfigDir(m)
+}
+
+// ssh returns the command that runs a script on a machine.
+func ssh(m Machine, script string) string { return "ssh root@" + m.Host + " " + shell.Quote(script) }

@@ -3,7 +3,6 @@
 package manual
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -38,10 +37,7 @@ func TestGatewayMigrationDoesWhatItShows(t *testing.T) {
 	harness.Write(t, dir, "new-filter.yml", forEnvoy[1])
 
 	script, shown := scriptOf(t, dir, blocks)
-	network := fmt.Sprintf("127.%d.%d", 1+os.Getpid()>>8&0x7f, os.Getpid()&0xff)
-	prelude := fmt.Sprintf("PATH=%q:$PATH network=%s first_address=220\nsource %q\nsource %q\n",
-		harness.Binaries(t), network,
-		harness.Testdata("procedures/machines.sh"), harness.Testdata("procedures/checks.sh"))
+	prelude := machinesPrelude(t, 11)
 	runScript(t, dir, prelude+machinePaths.Replace(script))
 	checkOutputs(t, dir, shown)
 }

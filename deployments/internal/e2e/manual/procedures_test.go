@@ -13,7 +13,7 @@ import (
 )
 
 // machinePaths keeps a page's commands inside the directory that stands in for a machine.
-var machinePaths = strings.NewReplacer("/etc/quorate", "./etc", "/var/lib/quorate", "./data")
+var machinePaths = strings.NewReplacer("/etc/quorate", "./etc", "/etc/redis", "./etc", "/var/lib/quorate", "./data")
 
 // patientRule lets the first request of a key under the rule of docs/install.md wait for longer.
 var patientRule = strings.NewReplacer(
@@ -71,11 +71,7 @@ func playProcedures(t *testing.T, number int, names []string, automaticFailback 
 	}
 	dir := t.TempDir()
 	script, shown := scriptOf(t, dir, blocks)
-	network := fmt.Sprintf("127.%d.%d", 1+os.Getpid()>>8&0x7f, os.Getpid()&0xff)
-	prelude := fmt.Sprintf("PATH=%q:$PATH network=%s first_address=%d first_page=%s\nsource %q\nsource %q\n",
-		harness.Binaries(t), network, 1+20*number, names[0],
-		harness.Testdata("procedures/machines.sh"), harness.Testdata("procedures/checks.sh"))
-	prelude += fmt.Sprintf("automatic_failback=%t\n", automaticFailback)
+	prelude := fmt.Sprintf("first_page=%s automatic_failback=%t\n", names[0], automaticFailback) + machinesPrelude(t, number)
 	runScript(t, dir, prelude+machinePaths.Replace(script))
 	for i, s := range shown {
 		shown[i].Varies = slices.Concat(s.Varies, clusterVaries)
@@ -85,6 +81,14 @@ func playProcedures(t *testing.T, number int, names []string, automaticFailback 
 	}
 	checkOutputs(t, dir, shown)
 	checkAudit(t, dir)
+}
+
+// machinesPrelude begins a script with the stand-ins for the machines of a cluster with a number from 0 to 11.
+func machinesPrelude(t *testing.T, number int) string {
+	network := fmt.Sprintf("127.%d.%d", 1+os.Getpid()>>8&0x7f, os.Getpid()&0xff)
+	return fmt.Sprintf("PATH=%q:$PATH network=%s first_address=%d\nsource %q\nsource %q\n",
+		harness.Binaries(t), network, 1+20*number,
+		harness.Testdata("procedures/machines.sh"), harness.Testdata("procedures/checks.sh"))
 }
 
 // partsOfPages are the procedures that share a page: its name, and then their sections.

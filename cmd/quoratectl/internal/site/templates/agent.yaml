@@ -18,13 +18,36 @@ revoked_file: {{ quote (path $dir "revoked") }}
 # `quorate-agent check-redis --config agent.yaml` tests it.
 redis: {{ quote $a.Redis }}
 # redis_username: quorate
-# redis_password_file: {{ quote (path $dir "redis-password") }}
+{{ if not ($s.HasRedisPassword $a) }}# {{ end }}redis_password_file: {{ quote (path $dir "redis-password") }}
 
 # For HTTP clients and for Envoy. Anyone who can reach these ports can spend a customer's limit, so allow only your
 # gateways and applications.
 http_addr: {{ quote ($s.Listen $a.Machine $a.HTTP) }}
 grpc_addr: {{ quote ($s.Listen $a.Machine $a.GRPC) }}
-admin_addr: {{ quote ($s.ListenLocally $a.Machine $a.Admin) }}
+
+# Other machines get only metrics and health checks from this port.
+admin_addr: {{ quote ($s.Listen $a.Machine $a.Admin) }}
+{{- if $a.HasName }}
+admin_hosts: [{{ quote $a.Host }}]
+{{- end }}
+
+# The load balancers in front of your gateways. client:ip is the last address in X-Forwarded-For that is none of them.
+{{- if $s.TrustedProxies }}
+trusted_proxies:
+{{- range $s.TrustedProxies }}
+  - {{ quote . }}
+{{- end }}
+{{- else }}
+# trusted_proxies: [10.0.0.0/8]
+{{- end }}
+{{- if not $s.Local }}
+
+# A stopping agent fails its health check, and keeps serving for this long, so that load balancers notice in time.
+drain_delay: 15s
+{{- end }}
+
+# How many denials a second are logged. A line names the client only if the rule has `denial_log_values: true`.
+denial_log: 10
 
 # These lines enable HTTPS on http_addr. The certificate is valid for {{ $a.Host }}.
 # http_tls_cert: {{ quote (path $dir (print .Certificate ".crt")) }}

@@ -17,7 +17,10 @@ regions:
 grpc_addr: {{ quote ($s.Listen $c.Machine $c.GRPC) }}
 grpc_advertise: {{ quote ($c.Address $c.GRPC) }}
 raft_addr: {{ quote ($s.Listen $c.Machine $c.Raft) }}
-admin_addr: {{ quote ($s.ListenLocally $c.Machine $c.Admin) }}
+admin_addr: {{ quote ($s.Listen $c.Machine $c.Admin) }}
+{{- if $c.HasName }}
+admin_hosts: [{{ quote $c.Host }}]
+{{- end }}
 {{- if not $s.Local }}
 
 # With this heartbeat timeout, a crashed leader is replaced before the regions' leases expire.

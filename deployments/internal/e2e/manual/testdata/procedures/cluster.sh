@@ -4,26 +4,25 @@ cp -a cluster cluster-before
 on c3 lose_disk
 await says 'not responding to the leader' quoratectl cluster status
 
-#@ **3. Start the new node
-read_endpoints() { eval "$(grep '^export QUORATE_ENDPOINTS=' cluster/operator/ctl)"; }
-read_endpoints
+#@ Run those commands.
+follow_steps
 
-#@ Give the new address to Prometheus
+#@ Give the new address to everybody
 for name in c{1,2} {us,eu}-{1,2}; do grep -qF "${addresses[c6]}:" "$machines/$name"/etc/*.yaml; done
 quoratectl doctor
 # Agents follow the new node without a restart, also if it leads.
-says 'leader n6' quoratectl cluster step-down --to n6
+says 'leader n4' quoratectl cluster step-down --to n4
 await quoratectl doctor
-# The rest of the page is about c3 again, whose initial_cluster does not list n6.
+# The rest of the page is about c3 again, whose initial_cluster does not list n4.
 says 'leader n1' quoratectl cluster step-down --to n1
 rm -r cluster
 mv cluster-before cluster
-read_endpoints
+eval "$(grep '^export QUORATE_ENDPOINTS=' cluster/operator/ctl)"
 for host in c{1,2}.example.com; do scp cluster/$host/coordinator.yaml root@$host:/etc/quorate; done
 for host in {us,eu}-{1,2}.example.com; do scp cluster/$host/agent.yaml root@$host:/etc/quorate; done
 on c3 systemctl start quorate-coordinator
 on c6 touch removed
-says '3 voters, 1 more may fail' quoratectl cluster replace n6 n3
+says '3 voters, 1 more may fail' quoratectl cluster replace n4 n3
 
 #@ ## Rolling restarts
 quoratectl cluster status --wait 1m
@@ -35,9 +34,12 @@ quoratectl cluster status --wait 1m
 
 #@ Here the region `ap` joins
 revoke_everywhere reader/gone
-start_redis ap
 
-#@ A few seconds later, it is connected
+#@ Follow those steps.
+start_redis ap
+follow_steps
+
+#@ A few seconds later, the region is connected
 await_ready ap-1
 await says '^revocations *ok .*ap/ap-1.*: 1 revoked' quoratectl doctor
 await_agents 5

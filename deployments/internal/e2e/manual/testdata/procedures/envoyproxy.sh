@@ -8,7 +8,7 @@ quoratectl init --coordinators c1.example.com,c2.example.com,c3.example.com \
   --agents us=us-1.example.com,us=us-2.example.com,eu=eu-1.example.com,eu=eu-2.example.com \
   --redis us=redis://redis-us.example.com:6379 --redis eu=redis://redis-eu.example.com:6379
 for region in us eu; do
-  on redis-$region start_service redis-server --bind "${addresses[redis-$region]}" --save ''
+  start_redis $region
 done
 install_on() {
   scp -rp cluster/$1/* root@$1:/etc/quorate

@@ -7,7 +7,7 @@
 machines=$PWD/machines
 declare -A addresses
 resolve= # a sed script that replaces host names by addresses
-for name in c{1..6} {us,eu}-{1,2} ap-1 redis-{us,eu,ap}; do
+for name in c{1..6} {us,eu,ap}-{1,2} sa-1 redis-{us,eu,ap,sa}; do
   addresses[$name]=$network.$((first_address + ${#addresses[@]}))
   resolve+="s/$name\.example\.com/${addresses[$name]}/g;"
   mkdir -p "$machines/$name"/{etc,data}
@@ -35,7 +35,7 @@ scp() {
   local target=${!#}
   local name=$(machine_of "$target")
   cp "${@:1:$#-1}" "$machines/$name/${target#*:}"
-  sed -i -E -e "s/_addr: \"(127\.0\.0\.1)?:/_addr: \"${addresses[$name]}:/" -e "$resolve" \
+  sed -i -E -e "s/_addr: \"(127\.0\.0\.1)?:/_addr: \"${addresses[$name]}:/" -e "/^admin_hosts/,/^\$/!{$resolve}" \
     -e 's|/etc/quorate|./etc|; s|/var/lib/quorate|./data|' "$machines/$name"/etc/*.yaml
 }
 
@@ -44,6 +44,10 @@ runuser() { test "$1 $2 $3" = '-u quorate --' && "${@:4}"; }
 
 systemctl() {
   local unit=${!#}
+  if [[ $* = 'restart redis-server' ]]; then
+    stop_service && start_service redis-server etc/redis.conf --bind "${addresses[$machine]}" --save ''
+    return
+  fi
   local config=etc/${unit#quorate-}.yaml
   test -f "$config" || fail "$machine does not run $unit"
   case ${*:1:$#-1} in
@@ -68,13 +72,22 @@ quoratectl() {
   for i in "${!args[@]}"; do
     if [[ ${args[i]} = --endpoints ]]; then args[i + 1]=$(sed "$resolve" <<<"${args[i + 1]}"); fi
   done
-  QUORATE_ENDPOINTS=$(sed "$resolve" <<<"$QUORATE_ENDPOINTS") command quoratectl "${args[@]}"
+  if [[ $1 = init ]]; then
+    command quoratectl "$@" >printed-steps && cat printed-steps
+  else
+    QUORATE_ENDPOINTS=$(sed "$resolve" <<<"$QUORATE_ENDPOINTS") command quoratectl "${args[@]}"
+  fi
 }
 
-start_redis() {
-  on "redis-$1" start_service redis-server --bind "${addresses[redis-$1]}" --save '' \
-    --requirepass "$(<cluster/redis-password)" --maxmemory 1gb --maxmemory-policy noeviction --appendonly yes
+# follow_steps runs the commands that init has printed last, but for its final doctor.
+follow_steps() {
+  eval "$(grep '^export QUORATE_ENDPOINTS=' cluster/operator/ctl)"
+  eval "$(sed -nE '/ctl doctor$|^  curl /d; s|cluster/operator/ctl|quoratectl|; s|/etc/quorate|./etc|g; s/^  //p' printed-steps)"
 }
+
+journalctl() { cat log; }
+
+start_redis() { ssh "root@redis-$1.example.com" 'cat >>./etc/redis.conf && systemctl restart redis-server' <"cluster/redis/$1.conf"; }
 
 fail() {
   echo "$*" >&2
@@ -96,7 +109,7 @@ is_running() { [[ -s pid && ! -s status ]]; }
 start_service() {
   if is_running; then return 0; fi
   rm -f pid status ready
-  QUORATE_REDIS_TIMEOUT=3s bash -c '"$@" & echo $! >pid; wait $!; echo $? >status' service "$@" >>log 2>&1 &
+  QUORATE_REDIS_TIMEOUT=3s QUORATE_DRAIN_DELAY=100ms bash -c '"$@" & echo $! >pid; wait $!; echo $? >status' service "$@" >>log 2>&1 &
   until [[ -s pid ]]; do sleep 0.02; done
 }
 

@@ -2,6 +2,7 @@
 revoke_everywhere reader/gone
 
 #@ A removed node exits
+follow_steps
 says '5 voters, 2 more may fail' quoratectl cluster status --wait 1m
 says 'reader/gone is revoked' as reader-gone rules get --endpoints c4.example.com:7600
 for name in c4 c5; do on $name touch removed; done

@@ -31,6 +31,13 @@ distribute_revocations
 await says 'is revoked' as stolen rules get
 as support-ann rules get
 
+#@ Run the printed commands.
+follow_steps
+cmp cluster/ca/agent-us-us-1.crt "$machines/us-1/etc/agent-us-us-1.crt"
+
+#@ **3. Trust only the new CA
+follow_steps
+
 #@ Then switch your applications
 # settle AGENT TOKEN_FILE
 settle() {

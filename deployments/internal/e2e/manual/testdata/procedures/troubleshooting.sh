@@ -6,7 +6,7 @@ await says 'global_exhausted  *3' quoratectl explain --domain api account=umbrel
 
 #@ **Then check the cluster.**
 set_eviction() {
-  REDISCLI_AUTH=$(<cluster/redis-password) redis-cli -h "${addresses[redis-eu]}" config set maxmemory-policy "$1"
+  REDISCLI_AUTH=$(<cluster/eu-1.example.com/redis-password) redis-cli -h "${addresses[redis-eu]}" config set maxmemory-policy "$1"
 }
 set_eviction allkeys-lru
 await says allkeys-lru quoratectl doctor
