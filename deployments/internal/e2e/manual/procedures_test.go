@@ -34,7 +34,7 @@ var clusterVaries = []string{
 // The pages for operators do what they say. Each list of pages gets a cluster of its own.
 func TestProceduresDoWhatTheyShow(t *testing.T) {
 	for i, names := range [][]string{
-		{"install", "cluster"},
+		{"install", "go-live", "cluster"},
 		{"failover"},
 		{"operate", "troubleshooting", "one-customer"},
 		{"security"},
@@ -93,6 +93,8 @@ func machinesPrelude(t *testing.T, number int) string {
 
 // partsOfPages are the procedures that share a page: its name, and then their sections.
 var partsOfPages = map[string][]string{
+	"install": {"install", "Set up a cluster"},
+	"go-live": {"install", "Go live"},
 	"cluster": {"cluster", "Replace a node", "Rolling restarts", "Regions", "Backups"},
 	"upgrade": {"cluster", "Upgrade"},
 	"nodes":   {"cluster", "Add, remove and move nodes", "Start again without a backup"},

@@ -9,16 +9,10 @@ fi
 
 #@ let `doctor` check the whole cluster
 await_ready {us,eu}-{1,2}
+send_load &
+load=$!
 await_agents 4
+await test -s audit
 
 #@ ### 6. See the limit hold
 await says 200 check us-1 warm 80 # new regions begin to share after two seconds
-
-#@ Connect your [gateway]
-for name in us-1 eu-1; do says 200 check $name shadowed 500; done
-
-#@ A customer who has used up a daily limit
-for name in us-1 eu-1; do says 429 check $name shadowed 500; done
-send_load &
-load=$!
-await test -s audit
