@@ -20,7 +20,8 @@ writes files.
 
 Run it again on the same --dir to add machines, to --replace one, or to --renew all certificates. It
 keeps the CA, the secrets and your edits, and a new machine gets the settings of its kind. It prints
-what to copy and restart, in a safe order. If it fails, it changes nothing.
+what to copy and restart, in a safe order. If it fails, it changes nothing. After you have deleted the
+directory of a machine, run it without flags, to take that machine off all lists.
 
 Use host names that all machines can reach. A machine can run a coordinator and an agent. For two of
 a kind on one machine, add a port. A coordinator at HOST:7700 uses 7700, 7701, 7780 and 7790; an agent

@@ -87,11 +87,10 @@ func (u updater) changeMachines(r Request) error {
 	if err := errors.Join(u.addNewCoordinators(r.Coordinators), u.addNewAgents(r.Agents, r.Redis)); err != nil {
 		return err
 	}
-	if len(u.added.coordinators)+len(u.added.agents) == 0 {
-		return nil
-	}
-	if err := errors.Join(u.checkLocal(), u.checkPorts(), u.checkAllRedis()); err != nil {
-		return err
+	if len(u.added.coordinators)+len(u.added.agents) > 0 {
+		if err := errors.Join(u.checkLocal(), u.checkPorts(), u.checkAllRedis()); err != nil {
+			return err
+		}
 	}
 	u.spreadMembers()
 	u.addRedisFiles(u.added.agents)
@@ -131,7 +130,7 @@ var endpointsLine = regexp.MustCompile(`(?m)^export QUORATE_ENDPOINTS=.*$`)
 // spreadMembers writes the coordinators and regions into all settings. A running process needs neither, because it
 // learns them from the cluster. But its next start may, and a disaster recovery needs the same lists on all nodes.
 func (u updater) spreadMembers() {
-	if len(u.added.coordinators) > 0 {
+	if len(u.added.coordinators) > 0 || u.hasLostANode() {
 		for _, c := range u.Coordinators {
 			u.edit(c.Folder(), coordinatorFile, "initial_cluster", u.InitialCluster())
 		}
@@ -154,6 +153,18 @@ func (u updater) spreadMembers() {
 		}
 		u.edit(c.Folder(), coordinatorFile, "regions", weights)
 	}
+}
+
+// hasLostANode reports whether the settings list a node whose directory the operator has deleted.
+func (u updater) hasLostANode() bool {
+	list, _ := u.settingsIn(u.Coordinators[0].Folder(), coordinatorFile).text("initial_cluster")
+	for member := range strings.SplitSeq(list, ",") {
+		node, _, _ := strings.Cut(strings.TrimSpace(member), "=")
+		if node != "" && !slices.ContainsFunc(u.Coordinators, func(c Coordinator) bool { return c.Node == node }) {
+			return true
+		}
+	}
+	return false
 }
 
 func (u *Update) newRegions() []string {

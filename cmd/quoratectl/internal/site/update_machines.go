@@ -40,7 +40,7 @@ func (u updater) addNewCoordinators(specs []string) error {
 
 // errOmitted is for a list that repeats some machines, omits others, and has a new one.
 func errOmitted(flag, host string) error {
-	return fmt.Errorf("%s omits %s, but init removes no machine; to add machines, name only the new ones, "+
+	return fmt.Errorf("%s omits %s, which has a directory; to add machines, name only the new ones, "+
 		"and to replace this one, use --replace %[2]s=HOST", flag, host)
 }
 

@@ -8,8 +8,12 @@ says 'reader/gone is revoked' as reader-gone rules get --endpoints c4.example.co
 for name in c4 c5; do on $name touch removed; done
 
 #@ To move a node
+follow_steps
 says '3 voters, 1 more may fail' quoratectl cluster remove n4
 await on c4 test -s status
+rm -r cluster/c4.example.com
+quoratectl init
+follow_steps
 quoratectl cluster status --wait 1m
 
 #@ ## Start again without a backup
