@@ -45,16 +45,17 @@ func TestAQueryKeepsEnvoysPathFromMatching(t *testing.T) {
 	const limit = "rate_limit: {unit: hour, requests_per_unit: 5, quota: {enforcement: local_first}}}"
 	log := "time,path\n" + strings.Repeat(fmt.Sprint(monday, ",/search?q=1\n"), 30) + fmt.Sprint(monday, ",/other?q=1\n")
 	for _, c := range []struct {
-		value     string
-		asWritten bool
-		denied    int
-		warning   string
+		value, dialect string
+		asWritten      bool
+		denied         int
+		warning        string
 	}{
-		{"/search", false, 25, "[]"},
-		{"/search", true, 0, "[30 of the descriptors with path match no rule only because Envoy's :path includes the query."},
-		{"/search*", true, 25, "[]"},
+		{"/search", "envoyproxy", false, 25, "[]"},
+		{"/search", "envoyproxy", true, 0, "[30 of the descriptors with path match no rule only because Envoy's :path"},
+		{"/search*", "envoyproxy", true, 25, "[]"},
+		{"/search", "quorate", true, 25, "[]"},
 	} {
-		rules := document("- {key: path, value: '" + c.value + "', " + limit)
+		rules := document("- {key: path, value: '" + c.value + "', dialect: " + c.dialect + ", " + limit)
 		r := playText(t, Options{Rules: rules, AsWritten: c.asWritten}, log)
 		if r.Denied != c.denied || !strings.HasPrefix(fmt.Sprint(r.Warnings), c.warning) {
 			t.Errorf("%+v: have %d denied, and %q", c, r.Denied, r.Warnings)
