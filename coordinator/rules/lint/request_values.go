@@ -2,8 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"net/http"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,10 +12,9 @@ import (
 
 var (
 	methodKey = regexp.MustCompile(`(?i)^(?::|(?:request|http)[._-]?)?(?:method|verb)$`)
-	methods   = []string{
-		http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete,
-		http.MethodConnect, http.MethodOptions, http.MethodTrace,
-	}
+	methods   = []string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "CONNECT", "OPTIONS", "TRACE"}
+	// wholeURL captures the host and the path.
+	wholeURL = regexp.MustCompile(`^\w+://([^/?#]+)/?([^?#]*)`)
 )
 
 // requestValueWarning returns a warning with the right value if no request has a descriptor's method, path or host, or
@@ -30,16 +27,15 @@ func requestValueWarning(d rules.Descriptor) string {
 		return fmt.Sprintf("%s %s; use %s", strictyaml.Quote(d.Value), why, suggestDescriptors("value", []string{right}))
 	}
 	method := strings.ToUpper(d.Value)
-	u, err := url.Parse(d.Value)
-	isURL := err == nil && u.Scheme != "" && u.Host != ""
+	url := wholeURL.FindStringSubmatch(d.Value)
 	isPathKey := pathKey.MatchString(d.Key)
 	switch {
 	case methodKey.MatchString(d.Key) && method != d.Value && slices.Contains(methods, method) && !d.IgnoresCase:
 		return warning("matches no request, because methods are sent in capitals", method)
-	case hostKey.MatchString(d.Key) && isURL:
-		return warning("is a URL, so it matches no request's host", u.Host)
-	case isPathKey && isURL:
-		return warning("is a URL, so it matches no request's path", "/"+strings.TrimPrefix(u.Path, "/"))
+	case hostKey.MatchString(d.Key) && url != nil:
+		return warning("is a URL, so it matches no request's host", url[1])
+	case isPathKey && url != nil:
+		return warning("is a URL, so it matches no request's path", "/"+url[2])
 	case isPathKey && !strings.HasPrefix(d.Value, "/") && !strings.HasPrefix(d.Value, "*"):
 		return warning("does not begin with a slash, so it matches no request's path", "/"+d.Value)
 	}
