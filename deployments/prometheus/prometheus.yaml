@@ -1,6 +1,6 @@
 # What Prometheus needs to watch quorate. The alerts and the dashboard know the processes by these two job names.
-# By default only the machine itself can read metrics: set admin_addr of coordinators and agents, and keep
-# others away from that port.
+# By default only the machine itself can read metrics: set admin_addr and admin_hosts of coordinators and agents, and
+# keep others away from that port. `quoratectl init` does that, and writes a file like this one.
 # Without honor_labels, a label `region` on your targets would replace quorate's, and alerts would name the wrong region.
 rule_files: [alerts.yaml]
 

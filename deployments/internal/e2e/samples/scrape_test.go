@@ -29,9 +29,9 @@ func honorLabels(t *testing.T, text string) map[string]bool {
 // TestPrometheusShowsTheStateOfACluster shows that the alerts work with the sample's job names and honor_labels.
 func TestTheGuidesScrapeLikeTheSample(t *testing.T) {
 	want := honorLabels(t, harness.Read(t, "prometheus/prometheus.yaml"))
-	const page = "../docs/operate.md"
-	if have := honorLabels(t, harness.Blocks(page, harness.Read(t, page))[0].Text); !maps.Equal(have, want) {
-		t.Errorf("%s has the jobs %v, and the sample %v", page, have, want)
+	const ofInit = "../cmd/quoratectl/internal/site/templates/prometheus.yaml"
+	if have := honorLabels(t, harness.Read(t, ofInit)); !maps.Equal(have, want) {
+		t.Errorf("%s has the jobs %v, and the sample %v", ofInit, have, want)
 	}
 
 	var monitor yaml.Node
