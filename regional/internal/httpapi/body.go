@@ -175,6 +175,14 @@ func (o *object) number(name string, maximum uint64) *uint64 {
 	return new(o.whole(name, v, maximum))
 }
 
+// costAdvice returns the end of the error for an invalid cost. It is empty unless the cost is too large.
+func costAdvice(text string) string {
+	if n, _ := strconv.ParseFloat(text, 64); n > float64(enforce.MaxCost) {
+		return "; " + enforce.LargerCosts
+	}
+	return ""
+}
+
 // whole returns a whole number.
 func (o *object) whole(where string, v gjson.Result, maximum uint64) uint64 {
 	n, err := strconv.ParseUint(v.Raw, 10, 64)
@@ -182,7 +190,11 @@ func (o *object) whole(where string, v gjson.Result, maximum uint64) uint64 {
 		n, err = uint64(f), nil // like 500.0, which many languages write
 	}
 	if err != nil || n > maximum {
-		o.fail("%s: expected an integer from 0 to %d", where, maximum)
+		advice := ""
+		if maximum == enforce.MaxCost {
+			advice = costAdvice(v.Raw)
+		}
+		o.fail("%s: expected an integer from 0 to %d%s", where, maximum, advice)
 	}
 	return n
 }

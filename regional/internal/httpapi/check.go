@@ -211,8 +211,8 @@ func parse(path, raw string, from *sources) (query, error) {
 		case "hits":
 			n, err := typed.Number(p.Value, enforce.MaxCost)
 			if err != nil || hits != nil {
-				return q, fmt.Errorf("%w: hits=%q: expected a single integer from 0 to %d",
-					ErrBadRequest, p.Value, enforce.MaxCost)
+				return q, fmt.Errorf("%w: hits=%q: expected a single integer from 0 to %d%s",
+					ErrBadRequest, p.Value, enforce.MaxCost, costAdvice(p.Value))
 			}
 			hits, q.priced = &n, true
 		case "override":

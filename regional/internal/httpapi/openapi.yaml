@@ -367,6 +367,7 @@ components:
           description: "`settled`, `repeated` or `deferred`. Only the first means that this call took effect. Otherwise the numbers are 0 and other fields are absent."
         charged: {type: integer, format: int64, minimum: 0, description: The hits that were charged beyond the estimate.}
         refunded: {type: integer, format: int64, minimum: 0, description: "The hits that were refunded. Without a reservation or an Idempotency-Key, nothing is refunded while Redis is down."}
+        refund_pending: {type: boolean, description: "True after a refund to a budget by descriptors, and otherwise absent. `refunded` is then only what was requested. The coordinators cancel it as far as the running period has charges, and the export shows the rest as `unplaced`."}
         uncharged: {type: integer, format: int64, minimum: 0, description: "The hits that could not be charged, because of max_debt."}
         rule: *rule
         reason: {$ref: "#/components/schemas/Reason"}

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/regional/internal/once"
 )
@@ -23,12 +25,14 @@ type Settled struct {
 	// Charged is what was charged beyond the estimate. Refunded is what was given back of it, up to a
 	// full bucket; while Redis is away, nothing can be given back to a rate. Uncharged could not be charged,
 	// because it is more than max_debt below zero.
-	Charged   uint64         `json:"charged"`
-	Refunded  uint64         `json:"refunded"`
-	Uncharged uint64         `json:"uncharged"`
-	Rule      string         `json:"rule,omitempty"`
-	Reason    enforce.Reason `json:"reason,omitempty"`
-	Remaining *uint32        `json:"remaining,omitempty"`
+	Charged   uint64 `json:"charged"`
+	Refunded  uint64 `json:"refunded"`
+	Uncharged uint64 `json:"uncharged"`
+	// RefundPending says that a budget may get back less than Refunded, because the agent does not know its charges.
+	RefundPending bool           `json:"refund_pending,omitempty"`
+	Rule          string         `json:"rule,omitempty"`
+	Reason        enforce.Reason `json:"reason,omitempty"`
+	Remaining     *uint32        `json:"remaining,omitempty"`
 	// Outcome is "settled"; or "repeated" if it was settled before; or, in a 202, "deferred" until Redis is back.
 	// The last two have no numbers, no rule and no reason. A deferred refund acts at once on rates that this
 	// agent has charged in memory.
@@ -66,7 +70,9 @@ func (cfg *Config) settle(w http.ResponseWriter, r *http.Request) {
 		fail(w, err)
 	default:
 		cfg.setHeaders(w, r, d)
-		writeJSON(w, settled(s.Request, d))
+		answer := settled(s.Request, d)
+		answer.RefundPending = !s.hasReservation && answer.Refunded > 0 && refundsBudget(s.Request, d)
+		writeJSON(w, answer)
 	}
 }
 
@@ -79,6 +85,21 @@ func settled(req enforce.Request, d enforce.Decision) Settled {
 	refund, kept := correction(req, d, true)
 	s.Refunded = refund - kept
 	return s
+}
+
+// refundsBudget reports whether a settlement refunds something to a budget. Only the coordinators know whether that has
+// a charge to cancel.
+func refundsBudget(req enforce.Request, d enforce.Decision) bool {
+	isBudget := func(l rules.Limit) bool { return l.IsBudget() }
+	for i, s := range d.Statuses[:min(len(d.Statuses), len(req.Descriptors))] {
+		if !req.Descriptors[i].Refund || s.Limit == nil {
+			continue
+		}
+		if s.Limit.IsBudget() || slices.ContainsFunc(s.Rule.Limits, isBudget) {
+			return true
+		}
+	}
+	return false
 }
 
 // correction returns the most hits that a settlement asks of a descriptor, and the most that were left undone, which

@@ -23,6 +23,8 @@ type settlement struct {
 	enforce.Request
 	id         string // the same for all that count once together, empty if it counts each time
 	escapedKey string // of the sources
+	// hasReservation is false for a settlement by descriptors.
+	hasReservation bool
 }
 
 // readSettlement reads a request from its URL, from a form or from JSON.
@@ -121,8 +123,8 @@ func (cfg *Config) parseSettleQuery(raw string, from *sources) (s settlement, er
 	actual, err := strconv.ParseUint(values.Get("actual"), 10, 64)
 	isAlone := len(values) == 2 && len(values["reservation"])+len(values["actual"]) == 2
 	if err != nil || actual > enforce.MaxCost || !isAlone {
-		return s, fmt.Errorf("%w: expected only reservation=ID&actual=N, where N is an integer from 0 to %d",
-			ErrBadRequest, enforce.MaxCost)
+		return s, fmt.Errorf("%w: expected only reservation=ID&actual=N, where N is an integer from 0 to %d%s",
+			ErrBadRequest, enforce.MaxCost, costAdvice(values.Get("actual")))
 	}
 	return cfg.reserved(values.Get("reservation"), oneCost(actual))
 }
@@ -138,6 +140,7 @@ func (cfg *Config) reserved(id string, actual costs) (s settlement, err error) {
 	}
 	s.Request, err = r.settlement(actual)
 	s.id = settle.ReservationID(r.nonce, r.IsAnchored)
+	s.hasReservation = true
 	return s, err
 }
 
@@ -162,8 +165,8 @@ func parseSettle(raw string, from *sources) (enforce.Request, error) {
 		}
 		n, err := strconv.ParseUint(v, 10, 64)
 		if err != nil || n > enforce.MaxCost || *amount != nil {
-			return enforce.Request{}, fmt.Errorf("%w: %q: expected a single integer from 0 to %d",
-				ErrBadRequest, part, enforce.MaxCost)
+			return enforce.Request{}, fmt.Errorf("%w: %q: expected a single integer from 0 to %d%s",
+				ErrBadRequest, part, enforce.MaxCost, costAdvice(v))
 		}
 		*amount = &n
 	}

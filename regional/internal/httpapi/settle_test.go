@@ -144,7 +144,7 @@ func TestACostThatDoesNotFitIsABadRequest(t *testing.T) {
 			r.Header.Set("Content-Type", jsonType)
 			w := httptest.NewRecorder()
 			f.handler.ServeHTTP(w, r)
-			if w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), "9007199254") {
+			if w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), "9007199254; for more, count in") {
 				t.Errorf("%+v: have %d %s", tc, w.Code, w.Body)
 			}
 		}
