@@ -86,6 +86,7 @@ func TestAFollowerServesTheHTTPAPI(t *testing.T) {
 
 	want("/v1/customers/set", "{"+adaInJSON+`, "limit": 1, "if_version": 1}`, 409, "version")
 	want("/v1/customers/set", "{"+adaInJSON+`, "limt": 1}`, 400, "limt")
+	want("/v1/customers/set", "{"+adaInJSON+`, "limit": 5000000000}`, 400, "at most 4294967295; for more, count in")
 	want("/v1/usage?domain=api&perod=previous", "", 400, "valid parameters: domain, period")
 	want("/v1/rules", "", 404, "/openapi.json")
 	want("/v1/customers/top-up", topUp, 415, "Content-Type", "Content-Type", "text/plain")

@@ -11,7 +11,9 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
+	"github.com/quorate/quorate/coordinator/internal/billing"
 	"github.com/quorate/quorate/coordinator/internal/rpc"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
@@ -56,11 +58,29 @@ func (n *Node) migrate(ctx context.Context, t *term) {
 		return
 	}
 	to := n.migrationTarget()
+	var moved []budget.MovedPeriod
+	n.fsm.View(func(l *ledger.Ledger) {
+		if l.Books() != nil {
+			moved = l.Books().LongerPeriodsToMove()
+		}
+	})
 	if _, err := t.commitOne(ctx, n.cfg.upgradeOp(from, to, "migration")); err != nil {
 		n.log.Warn("failed to migrate the data of an older release; retrying", slog.Any("error", err))
 		return
 	}
 	n.log.Info("migrated the data of an older release", slog.Any("from", from), slog.Any("to", to))
+	n.logMovedPeriods(moved)
+}
+
+// logMovedPeriods lists the running years whose ends a migration has moved, with what an operator needs to undo that.
+func (n *Node) logMovedPeriods(moved []budget.MovedPeriod) {
+	for _, p := range moved {
+		n.log.Warn("the migration has moved the end of a used period to the customer's billing date; to move it back, "+
+			"run quoratectl customers set with the account's keys, --budget, and its old end as --anchor",
+			slog.String("account", billing.Escaped(string(p.Key))),
+			slog.String("old_end", time.UnixMicro(int64(p.End)).UTC().Format(time.RFC3339)),
+			slog.String("billing_date", p.Anchor.String()))
+	}
 }
 
 // migrationTarget returns the version to which older data goes. There is no way back from a migration, so that is the

@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -10,9 +11,11 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/coordinator/backup"
+	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/core/ledger"
 	"github.com/quorate/quorate/coordinator/internal/bubbletest"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -71,6 +74,28 @@ func TestOlderDataIsMigratedBeforeItIsServed(t *testing.T) {
 			newAgent(t, c, "eu", "e1").must()
 			c.agree()
 		})
+	}
+}
+
+func TestAMigrationLogsTheYearsThatItMoves(t *testing.T) {
+	const limits = `{domain: api, descriptors: [{key: org, rate_limits: [
+  {name: monthly, unit: month, requests_per_unit: 10, quota: {algorithm: fixed_window}},
+  {name: yearly, unit: year, requests_per_unit: 100, quota: {algorithm: fixed_window}}]}]}`
+	log := &logBuffer{}
+	c := newCluster(t, 1, withDataOf(quota.DefaultsVersion), func(cfg *Config) {
+		cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
+		cfg.Restore.Rules[0].Text = limits
+		record := &budget.Record{Version: 1, Limit: usage.None, Anchor: 20260115}
+		cfg.Restore.Accounts = []backup.Account{
+			{Key: "api|org=acme#monthly", Customer: &budget.Customer{Record: record}},
+			{Key: "api|org=acme#yearly", Used: quota.Token},
+			{Key: "api|org=globex#yearly", Used: quota.Token},
+		}
+	})
+	c.leader()
+	eventually(t, "the log names Acme's year", func() bool { return log.count("account=\"api|org=acme#yearly\"") == 1 })
+	if n := log.count("billing_date=2026-01-15"); n != 1 {
+		t.Errorf("the log has %d such years, want 1", n)
 	}
 }
 

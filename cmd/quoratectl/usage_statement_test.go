@@ -72,16 +72,16 @@ func TestOverageIsShownInTheStatementAndNeverAsADenial(t *testing.T) {
 
 	_, out, _ := s.run("usage", "--domain", "shop", "-o", "csv")
 	rows, err := csv.NewReader(strings.NewReader(out)).ReadAll()
-	if err != nil || strings.Count(strings.Join(rows[0], " "), "plan") != 1 {
+	if err != nil || strings.Count(strings.Join(rows[0], " "), " plan") != 1 {
 		t.Fatalf("have %v and\n%s", err, out)
 	}
 	var have []string
 	for _, row := range rows[1:] {
-		for _, name := range []string{"plan", "charged", "included", "from_balance", "overage", "held"} {
+		for _, name := range []string{"plan", "charged", "included", "from_balance", "overage", "held", "overage_plan"} {
 			have = append(have, row[slices.Index(rows[0], name)])
 		}
 	}
-	if want := "pro 150 100 20 30 40 pro 7 0 0 7 0"; strings.Join(have, " ") != want {
+	if want := "pro 150 100 20 30 40 pro pro 7 0 0 7 0 pro"; strings.Join(have, " ") != want {
 		t.Errorf("have %v, want %s, in\n%s", have, want, out)
 	}
 
@@ -92,4 +92,9 @@ func TestOverageIsShownInTheStatementAndNeverAsADenial(t *testing.T) {
 	s.expect(cli.OK, "customers set plan=payg org=acme", "already up to date")
 	s.expect(cli.OK, "customers get org=acme", "plan payg")
 	s.expect(cli.Usage, "customers set org=acme", "or the key of a plan")
+	for _, command := range []string{
+		"set org=acme --limit 5000000000", "renew org=acme --id a --limit 5000000000", "top-up org=acme 5000000000 --id a",
+	} {
+		s.expect(cli.Usage, "customers "+command, "the maximum is 4294967295; for more, count in larger units")
+	}
 }

@@ -29,6 +29,7 @@ type eventFields struct {
 	Needed             quota.Tokens  `json:"needed,omitempty"`
 	Corrected          quota.Tokens  `json:"corrected,omitempty"`
 	CorrectedToBalance quota.Tokens  `json:"corrected_to_balance,omitempty"`
+	IsMeter            bool          `json:"meter,omitempty"`
 }
 
 // MarshalText implements encoding.TextMarshaler.

@@ -23,6 +23,8 @@ import (
 //	name=NAME                               from version 16 on, Period.LimitName, escaped like NAME
 //	hold=FROM,UNTIL,TOKENS                  for each sum of holds
 //	hold=FROM,UNTIL,TOKENS,REGION           the same from version 16 on, with REGION escaped like NAME
+//	change=PREVIOUS,AT,COMMANDED            from version 17 on, the last change of the plan
+//	outlasting=TOKENS,ID,SIZE,…             from version 17 on, for each plan that some costs have outlasted
 
 var errField = errors.New("unknown or malformed field")
 
@@ -42,6 +44,12 @@ func (a *Account) appendStatement(text []byte) []byte {
 	text = appendPlan(text, "largest=", s.Largest)
 	for _, u := range s.Plans {
 		text = appendPlan(text, fmt.Sprintf("plan=%d,%d,%d,", u.Used, u.Early, u.Last), u.Plan)
+	}
+	if c := s.Change; c != nil {
+		text = fmt.Appendf(text, "change=%d,%d,%d ", c.Previous, c.At, c.CommandedAt)
+	}
+	for _, o := range s.Outlasting {
+		text = appendPlan(text, fmt.Sprintf("outlasting=%d,", o.Tokens), o.Plan)
 	}
 	if name := a.Running.LimitName; name != "" {
 		text = fmt.Appendf(text, "name=%s ", url.QueryEscape(name))
@@ -90,8 +98,14 @@ func (a *Account) readStatementField(name, values string) (err error) {
 		s.Largest, err = readPlan(fields)
 	case "plan":
 		var u budget.PlanUse
-		u, err = readPlanUse(fields)
+		u.Plan, err = readNumbersAndPlan(fields, (*int64)(&u.Used), (*int64)(&u.Early), (*int64)(&u.Last))
 		s.Plans = append(s.Plans, u)
+	case "change":
+		s.Change, err = readPlanChange(fields)
+	case "outlasting":
+		var o budget.Outlasting
+		o.Plan, err = readNumbersAndPlan(fields, (*int64)(&o.Tokens))
+		s.Outlasting = append(s.Outlasting, o)
 	case "name":
 		a.Running.LimitName, err = url.QueryUnescape(values)
 	case "hold":
@@ -115,14 +129,22 @@ func readHold(fields []string) (h budget.Hold, err error) {
 	return h, errors.Join(err, regionErr)
 }
 
-func readPlanUse(fields []string) (u budget.PlanUse, err error) {
-	const numbers = 3
-	if len(fields) <= numbers {
-		return u, errField
+func readPlanChange(fields []string) (*budget.PlanChange, error) {
+	var c budget.PlanChange
+	var previous int64
+	err := readNumbers(fields, &previous, (*int64)(&c.At), (*int64)(&c.CommandedAt))
+	c.Previous = rules.PlanID(previous)
+	return &c, err
+}
+
+// readNumbersAndPlan reads some numbers, and returns the plan that follows them.
+func readNumbersAndPlan(fields []string, into ...*int64) (*budget.Plan, error) {
+	if len(fields) <= len(into) {
+		return nil, errField
 	}
-	numbersErr := readNumbers(fields[:numbers], (*int64)(&u.Used), (*int64)(&u.Early), (*int64)(&u.Last))
-	u.Plan, err = readPlan(fields[numbers:])
-	return u, errors.Join(numbersErr, err)
+	numbersErr := readNumbers(fields[:len(into)], into...)
+	plan, err := readPlan(fields[len(into):])
+	return plan, errors.Join(numbersErr, err)
 }
 
 func readPlan(fields []string) (*budget.Plan, error) {
@@ -157,6 +179,12 @@ func (a *Account) statementBytes() int {
 	}
 	for _, u := range a.Statement.Plans {
 		n += 2*perField + len(u.Plan.Name)
+	}
+	if a.Statement.Change != nil {
+		n += perField
+	}
+	for _, o := range a.Statement.Outlasting {
+		n += 2*perField + len(o.Plan.Name)
 	}
 	return n
 }

@@ -264,6 +264,9 @@ func describePeriod(p *quoratev1.CustomerPeriod) period {
 		out.Included = amount(p.GetIncluded())
 		out.Overage = amount(p.GetOverage())
 	}
+	if plan := p.GetOveragePlan(); plan != "" && plan != p.GetPlan() {
+		out.Overage += " under " + plan
+	}
 	return out
 }
 
@@ -275,6 +278,9 @@ func edits(history []*quoratev1.CustomerEdit) (all []edit, text string) {
 		lines := describeTermsChange(before, e)
 		if i == 0 && len(history) >= keptEdits { // the previous state is no longer retained
 			lines = []string{"Changed the record"}
+		}
+		if e.GetPlan() != "" {
+			lines = append(lines, "Set the plan "+e.GetPlan())
 		}
 		switch {
 		case e.GetRenewalId() != "":

@@ -1,5 +1,7 @@
 package rules
 
+import "time"
+
 // A customer's monthly and yearly budgets share one billing date. This file says which limits take part, and what the
 // anchor of one means for another.
 
@@ -33,6 +35,16 @@ func (l *Limit) AnchorFrom(source *Limit, a Anchor) Anchor {
 // An unset anchor stands for the rule's periods.
 func (l *Limit) SamePeriods(x, y Anchor) bool {
 	return x.Zone == y.Zone && l.exactPhase(x) == l.exactPhase(y)
+}
+
+// NearlySamePeriods reports whether two anchors, which must be set, start l's periods less than a minute apart.
+func (l *Limit) NearlySamePeriods(x, y Anchor) bool {
+	px, py := l.exactPhase(x), l.exactPhase(y)
+	apart := time.Duration(px.second-py.second) * time.Second
+	if px.month != py.month || px.day != py.day { // midnight may lie between them
+		apart = x.Date.time().Add(apart).Sub(y.Date.time())
+	}
+	return x.Zone == y.Zone && apart.Abs() < time.Minute
 }
 
 // exactPhase returns the phase of an anchor, to the second.

@@ -184,9 +184,9 @@ var invoiceMutants = []Mutant{{
 	Name:   "import-overrules-a-request",
 	Breaks: "V8: a stale import replaces the plan that a request has named.",
 	Edits: []Edit{{
-		File: "coordinator/core/budget/account_change.go",
-		Old:  "	if c.ImportsPlan && isNamed {\n",
-		New:  "	if c.ImportsPlan && isNamed && false {\n",
+		File: "coordinator/core/budget/account_plan_change.go",
+		Old:  "!(c.ImportsPlan && isNamed)",
+		New:  "!(c.ImportsPlan && isNamed && false)",
 	}},
 	Test: Test{"coordinator/core/budget", "TestWhoChoosesThePlan"},
 }, {

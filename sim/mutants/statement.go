@@ -15,8 +15,8 @@ var statementMutants = []Mutant{{
 	Breaks: "After a downgrade, the period has the smaller plan.",
 	Edits: []Edit{{
 		File: "coordinator/core/budget/account_statement_plan.go",
-		Old:  "if isExceeded || use.Last >= a.period.Start+firstHour {",
-		New:  "if isExceeded {",
+		Old:  "return isExceeded || use.Last >= a.period.Start+firstHour",
+		New:  "return isExceeded",
 	}},
 }, {
 	Name:   "lowered-limit-is-invoiced",
@@ -25,6 +25,31 @@ var statementMutants = []Mutant{{
 		File: "coordinator/core/budget/account_charge.go",
 		Old:  "	a.noteUsage(t, e, e.Net-covered)\n",
 		New:  "",
+	}},
+}, {
+	Name:   "command-forgets-the-replaced-plan",
+	Breaks: "A downgrade drops the plan that was paid for, unless the product was used under it.",
+	Edits: []Edit{{
+		File: "coordinator/core/budget/account_plan_change.go",
+		Old:  "if change.isUnconfirmed() && change.At > a.period.Start+firstHour {",
+		New:  "if false {",
+	}},
+	Test: Test{"coordinator/core/budget", "TestEveryShopperGetsTheBookKeepersLines"},
+}, {
+	Name:   "stale-request-restores-the-plan",
+	Breaks: "One request from a stale cache undoes a cancellation.",
+	Edits: []Edit{{
+		File: "coordinator/core/budget/account_charge.go",
+		Old:  "if a.statement.Change.overrules(e.Plan, e.Latest) {",
+		New:  "if false {",
+	}},
+}, {
+	Name:   "job-gets-its-plan-again",
+	Breaks: "A job that outlasts a cancellation is included up to the old plan's whole size.",
+	Edits: []Edit{{
+		File: "coordinator/core/budget/account_charge.go",
+		Old:  "if t.version.outlastsPlan(a, e) {",
+		New:  "if false {",
 	}},
 }, {
 	Name:   "highest-limit-covers-the-period",

@@ -302,6 +302,12 @@ type accountBehaviour interface {
 	endFreesUsage(a *account) bool
 	keepsStatements() bool
 	notePlan(t *accountContext, a *account, e usage.Entry, used quota.Tokens)
+	notePlanChange(a *account, next rules.PlanID, at quota.Micros)
+	planEntryOf(t *accountContext, a *account, c *Change) planEntry
+	outlastsPlan(a *account, e usage.Entry) bool
+	hasJustBegun(t *accountContext, a *account) bool
+	precedesFirstDate(a *account) bool
+	endsAsMeter(a *account) bool
 	dateLargestPlan(a *account)
 	hasLargerUnnamedPlan(a *account, known *Plan) bool
 	tellsHoldsApart() bool

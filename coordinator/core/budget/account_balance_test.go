@@ -33,7 +33,7 @@ func TestARefundReturnsToTheBalanceAfterARefill(t *testing.T) {
 		at := &accountContext{now: paidAt, version: c.version}
 		a := &account{limit: set.Budgets()[0].Limit}
 		topUp := &Change{ID: "order-1", TopUp: tokens(1000)}
-		a.amend(at, topUp, new(Amendment).revise(topUp, a.customerOrZero(), a.sums), a.limit)
+		a.amend(at, topUp, new(Amendment).revise(topUp, a.customerOrZero(), planEntry{}, a.sums), a.limit)
 		a.charge(at, usage.Entry{Net: tokens(640), Made: paidAt, Latest: paidAt}, never)
 		at.now = coveredAt
 		a.charge(at, usage.Entry{Net: tokens(5), Made: coveredAt, Latest: coveredAt}, never)

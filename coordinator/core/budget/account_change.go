@@ -61,6 +61,8 @@ type Change struct {
 	// OwnAnchor confines Anchor and Renewal to this account. Without it, those of a monthly or yearly budget are the
 	// customer's (amend_dates.go).
 	OwnAnchor bool
+	// MovesLonger lets the customer's new Anchor also move their used periods of several months.
+	MovesLonger bool
 }
 
 // Brought is credit and usage imported from another account or system. An account accepts each of the two once.
@@ -155,6 +157,8 @@ func (c *Change) invalid() bool {
 		return true
 	case c.Remove && c.needsInvoices(), c.ImportsPlan && !c.NamesPlan(), c.OwnAnchor && c.Anchor == nil:
 		return true
+	case c.MovesLonger && !c.setsCustomerDate():
+		return true
 	}
 	return (c.ID == "") != (c.TopUp == 0) // a top-up has both
 }
@@ -185,7 +189,8 @@ func (newestVersion) check(c *Change, has *Customer) error {
 }
 
 func outOfRange(balance quota.Tokens) error {
-	return fmt.Errorf("%w: it is %s, but must be from 0 to %d", ErrBalance, balance, quota.MaxWhole)
+	return fmt.Errorf("%w: it is %s, but must be from 0 to %d; %s", ErrBalance, balance, quota.MaxWhole,
+		quota.LargerUnits)
 }
 
 // A Change is applied to an account in two steps. revise computes the new record and balance without modifying
@@ -249,13 +254,15 @@ func (a *account) setRecord(t *accountContext, c *Change, r revision) (events []
 	return events
 }
 
-// storePlan gives an account with a record the plan of a change, as a request that is made now would.
+// storePlan gives an account with a record the plan of a change (account_plan_change.go).
 func (newestVersion) storePlan(t *accountContext, a *account, c *Change, p usage.PlanLimit) {
-	isNamed := a.hasPlan() && !a.customer.PlanImported
-	if c.ImportsPlan && isNamed {
+	if !a.takesPlanOf(c) {
 		return
 	}
 	t.version.dateLargestPlan(a)
+	if !c.ImportsPlan {
+		a.noteCommand(t, c.Plan)
+	}
 	a.setPlan(p)
 	a.chosenAt = t.now
 	a.customer.PlanImported = c.ImportsPlan
@@ -309,7 +316,7 @@ type revision struct {
 
 // revise computes the result of applying c to the customer has. A negative top-up does not overdraw: -500 against a
 // balance of 200 leaves 0, and records 300 as missing.
-func (m *Amendment) revise(c *Change, has *Customer, sums sumRange) revision {
+func (m *Amendment) revise(c *Change, has *Customer, plan planEntry, sums sumRange) revision {
 	if c.Remove {
 		return revision{differs: true}
 	}
@@ -319,7 +326,8 @@ func (m *Amendment) revise(c *Change, has *Customer, sums sumRange) revision {
 	}
 	r.plan = c.entry().PlanLimit()
 	r.setTerms(c)
-	edit := Edit{At: m.At, Who: m.Who, Reason: m.Reason, ID: c.ID, Renewal: c.Renewal}
+	r.differs = r.differs || plan.isNews
+	edit := Edit{At: m.At, Who: m.Who, Reason: m.Reason, ID: c.ID, Renewal: c.Renewal, Plan: plan.name}
 	if c.ID != "" {
 		missing := max(0, -c.TopUp-max(0, r.balance))
 		r.fund(TopUp{ID: digest(c.ID), Tokens: c.TopUp, Missing: missing}, sums)

@@ -25,9 +25,15 @@ func (a *account) charge(t *accountContext, e usage.Entry, began quota.Micros) [
 	events := a.prepare(t, a.withoutOtherPlan(e))
 	a.expireRefunds(t, t.now)
 
-	covered := a.coverLate(t, e, began)
-	t.version.notePlan(t, a, e, e.Net-covered)
-	a.noteUsage(t, e, e.Net-covered)
+	var covered quota.Tokens
+	if t.version.outlastsPlan(a, e) {
+		covered = a.coverLate(t, e, e.Made, max(e.Latest, e.Netted))
+		a.noteOutlasting(t, e, e.Net-covered)
+	} else {
+		covered = a.coverLate(t, e, began, e.Latest)
+		t.version.notePlan(t, a, e, e.Net-covered)
+		a.noteUsage(t, e, e.Net-covered)
+	}
 	// Use the larger plan: the balance must not pay for usage that was included before a downgrade or an edit.
 	paid := a.bill(t, max(a.chosen, e.Chosen, e.Mapped.Highest), e.Net-covered)
 	t.version.notePayment(a, e, paid)
@@ -69,12 +75,16 @@ func (a *account) advanceWithPlan(t *accountContext, e usage.Entry) []Event {
 	return events
 }
 
-// choosePlan gives an account the plan of an entry, unless a newer request has chosen one. The time is capped at now,
-// so that an agent whose clock is ahead cannot block later plan changes.
+// choosePlan gives an account the plan of an entry, unless a newer request has chosen one, or a command overrules it.
+// The time is capped at now, so that an agent whose clock is ahead cannot block later plan changes.
 func (a *account) choosePlan(t *accountContext, e usage.Entry) {
+	if a.statement.Change.overrules(e.Plan, e.Latest) {
+		return
+	}
 	if e.NamesPlan() && e.Form().Replaces(e, a.hasPlan(), a.chosenAt) {
-		a.setPlan(e.PlanLimit())
 		a.chosenAt = min(e.Latest, t.now)
+		t.version.notePlanChange(a, e.Plan, a.chosenAt)
+		a.setPlan(e.PlanLimit())
 		a.confirmPlan()
 	}
 }

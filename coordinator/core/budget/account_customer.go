@@ -90,6 +90,8 @@ type Edit struct {
 	AnchorTime rules.TimeOfDay `json:"anchor_time,omitempty"`
 	// Renewal is the id of a renewal.
 	Renewal string `json:"renewal,omitempty"`
+	// Plan is the name of the plan that the edit has set, if any.
+	Plan string `json:"plan,omitempty"`
 }
 
 // TopUp is the digest of a top-up's id, and its amount. Renewals and imports are remembered in the same way.
@@ -278,11 +280,11 @@ func (c *Customer) Bytes() (n int) {
 	if r := c.Record; r != nil {
 		n = numbers + numbers/2*len(r.TopUps)
 		for _, e := range r.Edits {
-			n += numbers + len(e.Who) + len(e.Reason) + len(e.ID)
+			n += numbers + len(e.Who) + len(e.Reason) + len(e.ID) + len(e.Plan)
 		}
 	}
 	for _, p := range c.Closed {
-		n += len(p.ClosedAs) + len(p.LimitName) + len(p.Plan)
+		n += len(p.ClosedAs) + len(p.LimitName) + len(p.Plan) + len(p.OveragePlan)
 	}
 	n += numbers * len(c.Late)
 	n += numbers / 2 * len(c.Payments)

@@ -28,6 +28,8 @@ type Event struct {
 	Needed quota.Tokens
 	// Corrected and CorrectedToBalance are the sums of the corrections that came in a period that has ended.
 	Corrected, CorrectedToBalance quota.Tokens
+	// IsMeter says that the period which has ended is a meter's.
+	IsMeter bool
 }
 
 // dedupKey returns Event.Occasion, which is never 0, from a kind of event and the numbers that identify it within its

@@ -45,7 +45,9 @@ func (h Hold) invalid() bool {
 // hold books an entry of holds and releases.
 func (a *account) hold(t *accountContext, e usage.Entry) []Event {
 	events := a.prepare(t, a.withoutOtherPlan(e))
-	t.version.notePlan(t, a, e, 0)
+	if !t.version.outlastsPlan(a, e) {
+		t.version.notePlan(t, a, e, 0)
+	}
 	switch {
 	case e.Until == usage.Forfeit && t.version.tellsHoldsApart():
 		a.forfeit(t, e)

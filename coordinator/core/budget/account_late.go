@@ -39,13 +39,13 @@ func (u LateUsage) invalid() bool {
 // maxLatePeriods bounds the earlier periods that one entry can use.
 const maxLatePeriods = 400
 
-// coverLate charges the part of an entry that earlier periods cover, and returns it. began is when the entry's first
-// usage was served.
-func (a *account) coverLate(t *accountContext, e usage.Entry, began quota.Micros) (covered quota.Tokens) {
+// coverLate charges the part of an entry that earlier periods cover, and returns it. The entry's usage was served
+// from began to last, which may be 0.
+func (a *account) coverLate(t *accountContext, e usage.Entry, began, last quota.Micros) (covered quota.Tokens) {
 	if began >= a.period.Start || e.Net <= 0 || !t.version.coversLateUsage(a) {
 		return 0
 	}
-	ended := max(began, e.Latest)
+	ended := max(began, last)
 	c := a.ensureCustomer()
 	for _, p := range a.periodsBetween(t, began, t.version.endOfLatePeriods(a, ended), e) {
 		if p.Start > ended {

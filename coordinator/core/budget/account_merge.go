@@ -24,9 +24,11 @@ func (a *account) prepareMove(t *accountContext, next *rules.Limit) {
 	if !next.Chosen() {
 		a.setPlan(usage.PlanLimit{})
 		a.statement.Newest = nil
+		a.statement.Change = nil
 	} else if a.limit != nil && !a.limit.Chosen() {
 		a.setPlan(usage.PlanLimit{Highest: a.limit.Burst})
 		a.statement.Newest = nil
+		a.statement.Change = nil
 	}
 }
 

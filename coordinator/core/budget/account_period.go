@@ -53,6 +53,8 @@ type Period struct {
 	HasStatement bool `json:"has_statement,omitempty"`
 	// Plan is the name of the period's plan. It is empty without a counter.
 	Plan string `json:"plan,omitempty"`
+	// OveragePlan is the name of the plan whose price applies to the overage. It is empty if that is Plan.
+	OveragePlan string `json:"overage_plan,omitempty"`
 	// Included is the part of Charged that costs nothing.
 	Included quota.Tokens `json:"included,omitempty"`
 	// Entitlement is how much the period's limits could have included. Late usage takes the rest.
@@ -262,7 +264,29 @@ func (a *account) alignPeriod(t *accountContext) (ended bool) {
 			a.at = t.now // so that regions are sent a new hint
 		}
 	}
-	return a.periodHasEnded(t)
+	ended = a.periodHasEnded(t)
+	if ended && t.version.precedesFirstDate(a) {
+		a.skipPeriod()
+		return a.alignPeriod(t)
+	}
+	return ended
+}
+
+// precedesFirstDate reports whether the running period is unused, and ends by the account's first billing date. A
+// customer who is signed up a moment ahead has never had that period, so it needs no statement and no event.
+func (newestVersion) precedesFirstDate(a *account) bool {
+	if a.customerOrZero().Record == nil || !a.isUnused() || a.unplacedAt(never) > 0 {
+		return false
+	}
+	return a.inFixedWindows() && a.limit.EndsByAnchor(a.period.End, a.anchor())
+}
+
+// skipPeriod begins the next period without closing the running one.
+func (a *account) skipPeriod() {
+	next := Period{Window: rules.Window{Start: a.period.End}, Limit: a.period.Limit, HasStatement: true}
+	a.period = Running{Period: next, Calendar: noCalendar}
+	a.statement.endPeriod()
+	a.customer.forgetEvents()
 }
 
 // movePeriod sets the bounds of the running period. A Shortened flag from a backup refers to restores before that
@@ -302,6 +326,7 @@ func (a *account) beginPeriods(t *accountContext, w rules.Window) {
 func (a *account) endPeriod(t *accountContext, p Period, events []Event) []Event {
 	c := a.customerOrZero()
 	e := Event{Period: p, Balance: c.Balance, Occasion: dedupKey("ended", int64(p.Start))}
+	e.IsMeter = t.version.endsAsMeter(a)
 	for _, x := range c.CorrectionsIn(p) {
 		e.Corrected = a.sums.add(e.Corrected, x.Refunded)
 		e.CorrectedToBalance = a.sums.add(e.CorrectedToBalance, x.ToBalance)
@@ -316,6 +341,9 @@ func (a *account) endPeriod(t *accountContext, p Period, events []Event) []Event
 	}
 	return events
 }
+
+// endsAsMeter returns Event.IsMeter.
+func (newestVersion) endsAsMeter(a *account) bool { return a.limit != nil && a.limit.IsMeter() }
 
 // announcesEnd reports whether an account without a record gets an event for a period with an amount.
 func (newestVersion) announcesEnd(t *accountContext, a *account) bool {
@@ -366,13 +394,19 @@ func (newestVersion) keepsIdlePeriod(a *account) bool {
 
 // renew closes the running period early, for a subscription that renews now. limit is the limit to show on its invoice.
 func (a *account) renew(t *accountContext, limit quota.Tokens) []Event {
-	if a.period.Start == 0 || a.period.Start >= t.now { // no time has passed in it
+	if a.period.Start == 0 || t.version.hasJustBegun(t, a) {
 		return nil
 	}
 	a.period.End = t.now
 	p := a.endedPeriod(t)
 	p.Limit = limit
 	return a.endPeriod(t, p, nil)
+}
+
+// hasJustBegun reports whether the running period has begun in the present second. Exports name a period by its start
+// in whole seconds, so closing it would give two periods one name.
+func (newestVersion) hasJustBegun(t *accountContext, a *account) bool {
+	return a.period.Start/quota.Second >= t.now/quota.Second
 }
 
 // addToPeriod books a net charge, of which the balance has paid a part. Refunds take neither sum below 0.
@@ -415,6 +449,9 @@ func (p Period) digest(h uint64) uint64 {
 	}
 	if p.HasStatement {
 		h = digest(p.Plan, int64(h), int64(p.Included), int64(p.Entitlement))
+	}
+	if p.OveragePlan != "" {
+		h = digest(p.OveragePlan, int64(h), 2)
 	}
 	h = mixUnlessZero(h, p.ChargedCarry, p.PaidCarry)
 	h = mixUnlessZero(h, int64(p.Overdrawn))

@@ -39,7 +39,7 @@ func (a *account) closeShared(t *accountContext, w rules.Window) (events []Event
 	c.keep(a.retained(t, p))
 	c.forgetEvents()
 	if c.Record != nil || p.Charged != 0 && t.version.announcesEnd(t, a) {
-		events = append(events, Event{Period: p, Balance: c.Balance})
+		events = append(events, Event{Period: p, Balance: c.Balance, IsMeter: t.version.endsAsMeter(a)})
 	}
 	charged := slices.ContainsFunc(c.Closed, func(p Period) bool { return p.Charged != 0 })
 	if c.Record == nil && !charged && len(c.Former) == 0 {

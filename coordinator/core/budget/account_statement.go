@@ -24,6 +24,10 @@ import (
 type Statement struct {
 	// Newest is the account's plan, or nil. It outlasts the period.
 	Newest *Plan
+	// Change is the last change of that plan, or nil. It also outlasts the period.
+	Change *PlanChange
+	// Outlasting has the costs of calls that have outlasted their plans, sorted by plan id (account_outlasting.go).
+	Outlasting []Outlasting
 	// Plans are those that the customer has had in the period, sorted by id.
 	Plans []PlanUse
 	// Largest takes the place of Plans before cluster version 16. It is the largest plan after the first hour, or nil.
@@ -55,7 +59,7 @@ func (newestVersion) keepsStatements() bool { return true }
 
 // endPeriod drops what belongs to the running period.
 func (s *Statement) endPeriod() {
-	*s = Statement{Newest: s.Newest, Replaced: s.Replaced, ReplacedAt: s.ReplacedAt}
+	*s = Statement{Newest: s.Newest, Change: s.Change, Replaced: s.Replaced, ReplacedAt: s.ReplacedAt}
 }
 
 // noteUsage adds a part of an entry to the tier of the limit under which it was served.
@@ -177,9 +181,13 @@ func (a *account) highestEntitlement() quota.Tokens {
 	return a.sums.add(max(0, highest-s.Taken), s.Forgiven)
 }
 
-// includable is entitlement, with the late usage that earlier periods cover.
+// includable is entitlement, with the late usage that earlier periods cover. What has outlasted its plan cannot use it.
 func (a *account) includable() quota.Tokens {
-	return a.sums.add(a.entitlement(), a.customerOrZero().coveredIn(a.sums, a.period.Start))
+	amount := a.sums.add(a.entitlement(), a.customerOrZero().coveredIn(a.sums, a.period.Start))
+	if excess, _ := a.outlastingExcess(); excess > 0 {
+		return max(0, min(amount, a.runningCharges()-excess))
+	}
+	return amount
 }
 
 // restate has the balance pay as much of the running period's excess as it can, and no more than there is. A prepaid
@@ -227,6 +235,7 @@ func (a *account) withStatement(t *accountContext, p Period) Period {
 	}
 	p.Entitlement = a.highestEntitlement()
 	p.Included = max(0, min(a.sums.of(p.TotalCharged().Sub(p.TotalPaid())), a.includable()))
+	p.OveragePlan = a.overagePlan(p)
 	return p
 }
 
@@ -259,6 +268,10 @@ func (a *account) take(used quota.Tokens) {
 func (s *Statement) digest(h uint64) uint64 {
 	h = s.Newest.digest(h, 0)
 	h = s.Largest.digest(h, 1)
+	h = s.Change.digest(h)
+	for _, o := range s.Outlasting {
+		h = digest("outlasting", int64(o.Plan.digest(h, 3)), int64(o.Tokens))
+	}
 	for _, use := range s.Plans {
 		h = digest("plan", int64(use.Plan.digest(h, 2)), int64(use.Used), int64(use.Early), int64(use.Last))
 	}
@@ -276,7 +289,7 @@ func (s *Statement) digest(h uint64) uint64 {
 
 // IsZero reports whether the statement has nothing to store.
 func (s Statement) IsZero() bool {
-	hasPlans := s.Newest != nil || s.Largest != nil || len(s.Plans) > 0
+	hasPlans := s.Newest != nil || s.Largest != nil || len(s.Plans) > 0 || s.Change != nil || len(s.Outlasting) > 0
 	return !hasPlans && len(s.Tiers) == 0 && s.Forgiven == 0 && s.Taken == 0 && s.ReplacedAt == 0
 }
 
@@ -285,7 +298,10 @@ func (s Statement) invalid() bool {
 	if len(s.Tiers) > keptTiers || slices.ContainsFunc(s.Tiers, isInvalid) {
 		return true
 	}
-	if slices.ContainsFunc(s.Plans, PlanUse.invalid) {
+	if slices.ContainsFunc(s.Plans, PlanUse.invalid) || slices.ContainsFunc(s.Outlasting, Outlasting.invalid) {
+		return true
+	}
+	if s.Change.invalid() {
 		return true
 	}
 	return s.Newest.invalid() || s.Largest.invalid() || isNoSum(0, s.Forgiven, s.Taken) || usage.IsOutside(0, s.Replaced)
@@ -293,6 +309,7 @@ func (s Statement) invalid() bool {
 
 func (s Statement) clone() Statement {
 	s.Plans = slices.Clone(s.Plans)
+	s.Outlasting = slices.Clone(s.Outlasting)
 	s.Tiers = slices.Clone(s.Tiers)
 	return s
 }

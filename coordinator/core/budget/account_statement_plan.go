@@ -83,6 +83,9 @@ func (s *Statement) knownPlan(id rules.PlanID) *Plan {
 	if i, has := s.findPlan(id); has {
 		return s.Plans[i].Plan
 	}
+	if i, has := s.findOutlasting(id); has {
+		return s.Outlasting[i].Plan
+	}
 	return nil
 }
 
@@ -112,6 +115,10 @@ func (a *account) refreshPlans(t *accountContext) {
 	for i, use := range s.Plans {
 		s.Plans[i].Plan = a.lookUpPlan(t, use.Plan.ID, 0)
 	}
+	s.Outlasting = slices.Clone(s.Outlasting)
+	for i, o := range s.Outlasting {
+		s.Outlasting[i].Plan = a.lookUpPlan(t, o.Plan.ID, 0)
+	}
 	s.Newest = newest
 }
 
@@ -120,6 +127,9 @@ func (a *account) hasStalePlans(t *accountContext) bool {
 	s := &a.statement
 	isStale := func(p *Plan) bool { return p != nil && *a.lookUpPlan(t, p.ID, 0) != *p }
 	if a.lookUpPlan(t, a.planID, a.chosen) != s.Newest || a.lookUpPlan(t, s.Largest.id(), 0) != s.Largest {
+		return true
+	}
+	if slices.ContainsFunc(s.Outlasting, func(o Outlasting) bool { return isStale(o.Plan) }) {
 		return true
 	}
 	return slices.ContainsFunc(s.Plans, func(use PlanUse) bool { return isStale(use.Plan) })
@@ -151,7 +161,7 @@ func (newestVersion) notePlan(t *accountContext, a *account, e usage.Entry, used
 		s.Plans = slices.Insert(s.Plans, i, PlanUse{Plan: a.lookUpPlan(t, e.Plan, e.Chosen)})
 	}
 	use := &s.Plans[i]
-	at := max(e.Made, e.Latest)
+	at := s.Change.lastHad(e)
 	use.Last = max(use.Last, at)
 	use.Used = a.sums.add(use.Used, max(0, used))
 	if at < a.period.Start+firstHour {
@@ -204,8 +214,7 @@ func (a *account) costsOfPlans() (early, withOverage quota.Tokens) {
 func (a *account) appendCountingPlans(all []PlanUse, early quota.Tokens) []PlanUse {
 	s := &a.statement
 	for _, use := range s.Plans {
-		isExceeded := use.Plan.ServesOverage && early > use.Plan.Size
-		if isExceeded || use.Last >= a.period.Start+firstHour {
+		if a.planCounts(use, early) {
 			all = append(all, use)
 		}
 	}
@@ -213,6 +222,12 @@ func (a *account) appendCountingPlans(all []PlanUse, early quota.Tokens) []PlanU
 		all = append(all, PlanUse{Plan: s.Newest, Last: never})
 	}
 	return all
+}
+
+// planCounts reports whether a plan counts even if it is not the customer's last one.
+func (a *account) planCounts(use PlanUse, early quota.Tokens) bool {
+	isExceeded := use.Plan.ServesOverage && early > use.Plan.Size
+	return isExceeded || use.Last >= a.period.Start+firstHour
 }
 
 // hasLargerUnnamedPlan reports whether the newest request has named only its limit, and that outranks a known plan. The

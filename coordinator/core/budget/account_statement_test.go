@@ -213,15 +213,20 @@ func (h *history) close() {
 	h.note("close")
 	h.want = append(h.want, h.keeper.Close())
 	h.postChanges(Change{Key: annsCounter, Renewal: fmt.Sprint(h.now)})
+	h.noteClosed()
+	h.start = began + h.now
+	h.refundable = nil
+	clear(h.limits)
+}
+
+// noteClosed adds the line of the period that the books have closed last.
+func (h *history) noteClosed() {
 	closed := h.books.Usage(annsCounter).Customer.Closed
 	p := closed[len(closed)-1]
 	h.have = append(h.have, bookkeeper.Line{
 		Plan: p.Plan, Charged: p.Charged.Floor(), Included: p.Included.Floor(), FromBalance: p.Paid.Floor(),
-		Overage: p.TotalOverage().Tokens.Floor(), Balance: p.Balance.Floor(),
+		Overage: p.TotalOverage().Tokens.Floor(), Balance: p.Balance.Floor(), OveragePlan: p.OveragePlan,
 	})
-	h.start = began + h.now
-	h.refundable = nil
-	clear(h.limits)
 }
 
 // owed returns a customer's overage and missing chargebacks, less their last balance.

@@ -35,7 +35,7 @@ func toppedUpAccount(t *testing.T) *account {
 	}
 	a := &account{limit: set.Budgets()[0].Limit}
 	topUp := &Change{ID: "order-1", TopUp: tokens(100)}
-	revised := new(Amendment).revise(topUp, a.customerOrZero(), a.sums)
+	revised := new(Amendment).revise(topUp, a.customerOrZero(), planEntry{}, a.sums)
 	a.amend(contextOn(t, a.limit, time.January, 1), topUp, revised, a.limit)
 	return a
 }

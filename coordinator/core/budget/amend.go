@@ -47,7 +47,8 @@ func (newestVersion) amend(b *Books, m *Amendment) {
 func (b *Books) amendOne(m *Amendment, c *Change, dates dateChanges) {
 	a := b.open(c.Key)
 	b.change(c.Key, a, a.restate) // the balance that revise reads must not change before it is stored
-	r := m.revise(c, a.customerOrZero(), a.sums)
+	plan := b.behaviour.planEntryOf(&b.accountContext, a, c)
+	r := m.revise(dates.forRecord(c, b.limitOf(c.Key)), a.customerOrZero(), plan, a.sums)
 	dates.share(c, a.customerOrZero().Record, &r)
 	if !r.differs && !c.NamesPlan() {
 		return

@@ -21,8 +21,12 @@ type dateChange struct {
 	named keys
 	// setsDate says that the customer gets a date, and not only some account.
 	setsDate bool
+	// movesLonger says that some change has Change.MovesLonger.
+	movesLonger bool
 	// renewed is the length in months of the periods that the customer renews, or 0.
 	renewed int
+	// keepsLonger says that the new date is only for monthly periods, so that the others keep the date longer.
+	keepsLonger bool
 	// longer is the customer's date for longer periods before the amendment.
 	longer rules.Anchor
 	// accounts are the customer's monthly and yearly ones, sorted.
@@ -72,8 +76,42 @@ func (b *Books) planDateChanges(changes []Change) (all dateChanges) {
 		if c.setsCustomerDate() && c.Renewal != "" {
 			d.renewed = l.Months()
 		}
+		d.movesLonger = d.movesLonger || c.MovesLonger
+	}
+	for _, d := range all.inOrder {
+		if d.renewed != 0 {
+			d.keepsLonger = d.renewed == 1
+		} else if d.setsDate && !d.movesLonger {
+			d.keepsLonger = b.behaviour.keepsLongerPeriods(b, d)
+		}
 	}
 	return all
+}
+
+// keepsLongerPeriods reports whether a customer has a used year, and also a monthly budget. A new date is then that of
+// a month, and would move the end of the year by months.
+func (newestVersion) keepsLongerPeriods(b *Books, d *dateChange) bool {
+	isMonthlyBudget := func(l *rules.Limit) bool { return l.Months() == 1 && !l.IsMeter() }
+	return slices.ContainsFunc(d.accounts, (*account).hasUsedLongerPeriod) &&
+		slices.ContainsFunc(b.limitsSharing(d.key), isMonthlyBudget)
+}
+
+func (a *account) hasUsedLongerPeriod() bool { return a.limit.Months() > 1 && !a.isUnused() }
+
+// moves reports whether the customer's new date is for the accounts of a budget.
+func (d *dateChange) moves(l *rules.Limit) bool {
+	return d.setsDate && (l.Months() == 1 || !d.keepsLonger)
+}
+
+// forRecord returns a change of an account with the limit l, without its anchor if the account keeps its period.
+func (all dateChanges) forRecord(c *Change, l *rules.Limit) *Change {
+	d := all.byKey[c.Key]
+	if d == nil || d.renewed != 0 || !c.setsCustomerDate() || d.moves(l) {
+		return c
+	}
+	kept := *c
+	kept.Anchor = nil
+	return &kept
 }
 
 func (c *Change) setsCustomerDate() bool { return c.Anchor != nil && !c.OwnAnchor }
@@ -132,12 +170,12 @@ func (all dateChanges) share(c *Change, had *Record, r *revision) {
 		return
 	}
 	d := all.byKey[c.Key]
-	anchor := r.record.Anchored()
+	anchor := rules.Anchor{Date: *c.Anchor, Time: c.AnchorTime}
 	shared := SharedDates{Monthly: anchor, Longer: anchor}
 	switch {
 	case c.OwnAnchor:
 		shared = had.sharedDates()
-	case d != nil && d.renewed == 1:
+	case d != nil && d.keepsLonger:
 		shared.Longer = d.longer
 	}
 	if shared == r.record.sharedDates() {
@@ -159,7 +197,9 @@ func (b *Books) passOn(m *Amendment, d *dateChange) {
 	for _, a := range d.followers {
 		l := b.limitOf(a.key)
 		date := b.billingDateOf(d.key, rules.Anchor{}, l)
-		if !d.names(a) && !date.equals(anchorOf(a.customer.Record), l) {
+		own := anchorOf(a.customer.Record)
+		staysNear := b.behaviour.joinsNearDates() && !d.moves(l) && date.isNear(own, l)
+		if !d.names(a) && !date.equals(own, l) && !staysNear {
 			b.amendOne(m, &Change{Key: a.key, Anchor: new(rules.Date(0))}, dateChanges{}) // so that it inherits
 		}
 	}

@@ -179,8 +179,19 @@ func (d billingDate) equals(anchor rules.Anchor, l *rules.Limit) bool {
 	return d.holder != nil && (anchor == d.stored || l.SamePeriods(anchor, d.anchor))
 }
 
+// isNear reports whether such an anchor is less than a minute from this date. Before a renewal could cover a whole
+// customer, it took one call for each budget, which has left their dates seconds apart.
+func (d billingDate) isNear(anchor rules.Anchor, l *rules.Limit) bool {
+	return d.holder != nil && l.NearlySamePeriods(anchor, d.anchor)
+}
+
+// joinsNearDates reports whether a date that is near the customer's counts as theirs.
+func (newestVersion) joinsNearDates() bool { return true }
+
 // billingDateOf returns the date that a key follows. own is the anchor of its record, and l its limit in the rules,
 // without an anchor. A date that equals that of a shorter match is not its own, so the shorter match is the holder.
+// That also holds for a near date, but it keeps its periods until the holder's date changes: to move an end by seconds
+// could take it past the present, and make the period a month longer.
 func (b *Books) billingDateOf(k quota.Key, own rules.Anchor, l *rules.Limit) (found billingDate) {
 	if !l.SharesPeriods() || b.totals.records == 0 {
 		return found
@@ -197,7 +208,10 @@ func (b *Books) billingDateOf(k quota.Key, own rules.Anchor, l *rules.Limit) (fo
 			continue
 		}
 		if date.Date != 0 && !next.equals(date, l) {
-			break
+			if !b.behaviour.joinsNearDates() || !next.isNear(date, l) {
+				break
+			}
+			next.anchor = cmp.Or(found.anchor, own)
 		}
 		found = next
 		date = next.stored
@@ -317,6 +331,34 @@ func (b *Books) HasOwnDate(k quota.Key) bool {
 // CustomerHasDate reports whether a key would inherit a billing date, if it had none of its own.
 func (b *Books) CustomerHasDate(k quota.Key) bool {
 	return b.billingDateOf(k, rules.Anchor{}, b.limitOf(k)).holder != nil
+}
+
+// MovedPeriod is a running period that gets another end.
+type MovedPeriod struct {
+	Key quota.Key
+	rules.Window
+	// Anchor is the billing date that moves it.
+	Anchor rules.Anchor
+}
+
+// LongerPeriodsToMove returns the used periods of several months that the step to cluster version 16 moves, because
+// they inherit their customer's billing date from then on. Call it before that step. It visits all accounts.
+func (b *Books) LongerPeriodsToMove() (all []MovedPeriod) {
+	if b.behaviour.sharesPeriods() || !b.hasDatesToShare() {
+		return nil
+	}
+	for i := range b.shards {
+		for k, a := range b.shards[i].accounts.all {
+			if !a.hasUsedLongerPeriod() {
+				continue
+			}
+			if d := b.dateFollowedBy(a); d.holder != nil && !b.limitOf(k).SamePeriods(a.anchor(), d.anchor) {
+				all = append(all, MovedPeriod{Key: k, Window: b.usage(k, a).Window, Anchor: d.stored})
+			}
+		}
+	}
+	slices.SortFunc(all, func(x, y MovedPeriod) int { return cmp.Compare(x.Key, y.Key) })
+	return all
 }
 
 // hasDatesToShare reports whether some account may have a date to inherit.

@@ -3,6 +3,7 @@ package budget
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -174,11 +175,19 @@ func TestTheMigrationToVersion16MovesPeriodsToTheBillingDate(t *testing.T) {
 	w.chargeEach(7, acmeTokens, acmeSMS, acmeCap, acmeKey, acmeTeam, acmeWeekly, otherKey)
 	w.tickAfter(hour)
 	w.wantEnd("2027-02-01", acmeTeam)
+	if moved := w.books.LongerPeriodsToMove(); len(moved) > 0 {
+		t.Errorf("without a used year, the periods to move are %+v", moved)
+	}
+	w.chargeEach(7, acmeYearly)
+	moved := w.books.LongerPeriodsToMove()
+	if len(moved) != 1 || moved[0].Key != acmeYearly || utc(moved[0].End).Format(time.DateOnly) != "2028-01-01" {
+		t.Errorf("the periods to move are %+v, want the calendar year", moved)
+	}
 
 	w.upgradeTo(quota.SettlementVersion)
 	finishEdit(t, w.books)
 	w.tickAfter(quota.Second)
-	w.wantEnd("2027-01-17 00:00", acmeTokens, acmeCap, acmeKey, acmeTeam)
+	w.wantEnd("2027-01-17 00:00", acmeTokens, acmeCap, acmeKey, acmeTeam, acmeYearly)
 	w.wantEnd("2027-01-25", acmeSMS)
 	if u := w.books.Usage(acmeKey); u.Period().Charged != tokens(7) || len(u.Customer.Closed) > 0 {
 		t.Errorf("after the upgrade, the meter has %+v", u)
@@ -186,6 +195,128 @@ func TestTheMigrationToVersion16MovesPeriodsToTheBillingDate(t *testing.T) {
 	w.setDate(acmeTokens, 20260120)
 	w.wantEnd("2027-01-20", acmeCap)
 	w.wantEnd("2027-01-25", acmeSMS)
+}
+
+func TestANewDateLeavesAUsedYearAlone(t *testing.T) {
+	date := func(k quota.Key) Change { return Change{Key: k, Anchor: new(rules.Date(20261215))} }
+	named := date(acmeYearly)
+	named.MovesLonger = true
+	onlyYearly := limit(100, "year", "algorithm: fixed_window")
+	const kept, moved = "2027-06-15", "2027-12-15"
+	monthly := []Change{date(acmeTokens)}
+	newest := quota.NewestVersion
+	for name, tc := range map[string]struct {
+		cluster quota.ClusterVersion
+		rules   string
+		year    quota.Key
+		cost    int
+		changes []Change
+		want    string
+	}{
+		"used":            {newest, organisations, acmeYearly, 7, monthly, kept},
+		"with a change":   {newest, organisations, acmeYearly, 7, []Change{date(acmeTokens), date(acmeYearly)}, kept},
+		"named":           {newest, organisations, acmeYearly, 7, []Change{named}, moved},
+		"unused":          {newest, organisations, acmeYearly, 0, monthly, moved},
+		"the only budget": {newest, onlyYearly, annsKey, 7, []Change{date(annsKey)}, moved},
+		"an old log":      {quota.SettlementVersion, organisations, acmeYearly, 7, monthly, moved},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newShop(t, tc.cluster, tc.rules)
+			w.setDate(tc.year, 20260615)
+			w.chargeEach(tc.cost, tc.year)
+			w.postChanges(tc.changes...)
+			w.tickAfter(quota.Second)
+			w.wantEnd(tc.want, tc.year)
+		})
+	}
+}
+
+// At version 15, a renewal took one call for each budget.
+func TestDatesUnderAMinuteApartRenewTogether(t *testing.T) {
+	for apart, wantClosed := range map[quota.Micros]int{3 * quota.Second: 2, 31 * quota.Second: 1} {
+		w := newShop(t, quota.DefaultsVersion, organisations)
+		for _, k := range []quota.Key{acmeTokens, acmeSMS, acmeCap} {
+			w.tickAfter(apart)
+			w.mustAmend(w.renewal(k, "old"))
+		}
+		ends := w.books.Usage(acmeCap).Window.End
+		w.upgradeTo(quota.NewestVersion)
+		finishEdit(t, w.books)
+		w.tickAfter(hour)
+		w.mustAmend(Change{Key: acmeTokens, Anchor: new(w.books.Usage(acmeTokens).Anchor.Date), OwnAnchor: true,
+			AnchorTime: w.books.Usage(acmeTokens).Anchor.Time})
+		if have := w.books.Usage(acmeCap).Window.End; have != ends {
+			t.Errorf("%v apart: the cap's end has moved from %v to %v without a new date", apart, utc(ends), utc(have))
+		}
+		w.mustAmend(w.renewal(acmeTokens, "new"))
+		for k, want := range map[quota.Key]int{acmeSMS: 2, acmeCap: wantClosed} {
+			u := w.books.Usage(k)
+			if len(u.Customer.Closed) != want || (u.Window == w.books.Usage(acmeTokens).Window) != (want == 2) {
+				t.Errorf("%v apart: %s has closed %d periods, want %d, and runs in %v",
+					apart, k, len(u.Customer.Closed), want, u.Window)
+			}
+		}
+	}
+}
+
+func TestARenewalClosesNoPeriodInItsFirstSecond(t *testing.T) {
+	for cluster, want := range map[quota.ClusterVersion]int{quota.NewestVersion: 1, quota.SettlementVersion: 2} {
+		w := newShop(t, cluster, organisations)
+		w.chargeEach(7, acmeTokens, acmeCap)
+		w.tickAfter(hour - w.now%quota.Second)
+		w.mustAmend(w.renewal(acmeTokens, "plan"))
+		w.tickAfter(quota.Second / 2)
+		addOn := w.renewal(acmeCap, "add-on")
+		addOn.Limit = new(tokens(50))
+		w.mustAmend(addOn)
+		if u := w.books.Usage(acmeCap); len(u.Customer.Closed) != want || u.Limit != tokens(50) {
+			t.Errorf("version %d: have the limit %v, and the closed periods %+v", cluster, u.Limit, u.Customer.Closed)
+		}
+		w.tickAfter(hour)
+		if err := w.amend(addOn); !errors.Is(err, ErrRepeated) {
+			t.Errorf("version %d: the retry returns %v", cluster, err)
+		}
+	}
+}
+
+func TestNoUnusedPeriodBeforeTheFirstDateIsClosed(t *testing.T) {
+	for name, tc := range map[string]struct {
+		cluster    quota.ClusterVersion
+		cost, want int
+	}{
+		"unused":     {quota.NewestVersion, 0, 0},
+		"used":       {quota.NewestVersion, 5, 1},
+		"an old log": {quota.SettlementVersion, 0, 1},
+	} {
+		w := newShop(t, tc.cluster, organisations)
+		first := utc(began + w.now + 20*quota.Second)
+		w.mustAmend(Change{Key: acmeTokens, Anchor: new(rules.DateOf(first)), AnchorTime: rules.TimeOfDayOf(first)})
+		w.chargeEach(tc.cost, acmeTokens)
+		for i, wait := range []quota.Micros{hour, 32 * day} {
+			w.tickAfter(wait)
+			w.post(Command{Turn: usage.All})
+			closed := w.books.Usage(acmeTokens).Customer.Closed
+			events := slices.Collect(w.books.Events().Since(0))
+			if len(closed) != tc.want+i || i == 0 && len(events) != tc.want {
+				t.Errorf("%s, after %d months: have the periods %+v, and %d events", name, i, closed, len(events))
+			}
+		}
+	}
+}
+
+func TestTheEndOfAMetersPeriodSaysSo(t *testing.T) {
+	w := newestWorld(t, organisations)
+	w.chargeEach(7, acmeTokens, acmeKey)
+	w.tickAfter(hour)
+	w.mustAmend(w.renewal(acmeTokens, "a"))
+	w.reload()
+	have := map[quota.Key]bool{}
+	for e := range w.books.Events().Since(0) {
+		have[e.Key] = e.IsMeter
+	}
+	if want := (map[quota.Key]bool{acmeTokens: false, acmeKey: true}); !maps.Equal(have, want) {
+		t.Errorf("have %v, want %v", have, want)
+	}
 }
 
 func TestInheritedDatesSurviveEditsAndRestores(t *testing.T) {
@@ -249,8 +380,11 @@ func TestSharedPeriodsMatchTheBookkeeper(t *testing.T) {
 		}
 		invoices := map[quota.Key][]bookkeeper.Invoice{}
 		for i := range 40 {
-			w.tickAfter(quota.Second + quota.Micros(r.Int64N(int64(9*day))))
+			longest := []quota.Micros{9 * day, 9 * day, 90 * quota.Second, quota.Second}[r.IntN(4)]
+			w.tickAfter(1 + quota.Micros(r.Int64N(int64(longest))))
 			want.Pass(utc(w.books.Now()))
+			yearly := w.books.Usage(acmeYearly)
+			periods[acmeYearly].IsUsed = yearly.Used > 0 || len(yearly.Customer.Closed) > 0
 			if k := all[r.IntN(len(all))]; r.IntN(3) > 0 {
 				w.chargeEach(1+i, k)
 				periods[k].Charged += int64(tokens(1 + i))

@@ -78,9 +78,10 @@
 //	           A threshold waits for the plan to be known, and for a meter's final costs (final_meters.go).
 //	V7 Erase   An erased key gets no account from what a region has spent before it knew of that (erasure.go).
 //	V8 Date    An entry says when it was made, and under which plan (entry.go). A refund lowers only charges made by
-//	           its time, and waits for them if need be. The newest request chooses the plan, and an edit of that
-//	           plan reaches the account (plans.go).
-//	V9 Cover   Late usage of a fixed window first uses what its own periods had left (account_late.go).
+//	           its time, and waits for them if need be. The newest request chooses the plan, unless a command
+//	           overrules it (account_plan_change.go), and an edit of that plan reaches the account (plans.go).
+//	V9 Cover   Late usage of a fixed window first uses what its own periods had left (account_late.go). So does a
+//	           call that outlasts its plan (account_outlasting.go).
 //	V10 Share  A customer's monthly and yearly accounts have one billing date, unless their records have another, and
 //	           the monthly ones renew in one entry (billing_date.go).
 //

@@ -111,6 +111,9 @@ func (e Event) digest() uint64 {
 		int64(p.Paid), int64(e.Balance))
 	h = mixUnlessZero(h, int64(p.Imported))
 	h = mixUnlessZero(h, p.ChargedCarry, p.PaidCarry)
+	if e.IsMeter {
+		h = digest("meter", int64(h))
+	}
 	return mixUnlessZero(h, int64(e.Occasion), int64(e.Needed), int64(e.Corrected), int64(e.CorrectedToBalance))
 }
 

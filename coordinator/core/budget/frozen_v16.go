@@ -50,6 +50,26 @@ func (version16) reachesRunningPeriod(t *accountContext, a *account, e usage.Ent
 	return e.Latest == 0 || e.Latest+t.ahead >= a.period.Start
 }
 
+// notePlanChange does nothing, so a command counts only as a request that is made at its time.
+func (version16) notePlanChange(*account, rules.PlanID, quota.Micros) {}
+
+// planEntryOf leaves plans out of a record's version and audit trail.
+func (version16) planEntryOf(*accountContext, *account, *Change) planEntry { return planEntry{} }
+
+// outlastsPlan is false, so a call of an earlier period is included up to its plan's whole size.
+func (version16) outlastsPlan(*account, usage.Entry) bool { return false }
+
+// hasJustBegun lets a renewal close any period in which time has passed.
+func (version16) hasJustBegun(t *accountContext, a *account) bool { return a.period.Start >= t.now }
+
+func (version16) precedesFirstDate(*account) bool { return false }
+
+func (version16) endsAsMeter(*account) bool { return false }
+
+func (version16) joinsNearDates() bool { return false }
+
+func (version16) keepsLongerPeriods(*Books, *dateChange) bool { return false }
+
 // refundWait lets an idle account go a day after its refund.
 func (version16) refundWait() quota.Micros { return shortestRefundWait }
 

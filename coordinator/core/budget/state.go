@@ -100,7 +100,7 @@ func (r Running) invalid() bool {
 	backwards := r.Start < 0 || r.End != 0 && r.End <= r.Start
 	tooLarge := max(r.Limit, r.Paid, r.Imported, r.Charged, -r.Charged) > quota.MaxTokens
 	looksClosed := r.Unplaced != 0 || r.Overdrawn != 0 || r.HasBalance || r.ClosedAs != "" ||
-		r.Plan != "" || r.Included != 0 || r.Entitlement != 0
+		r.Plan != "" || r.OveragePlan != "" || r.Included != 0 || r.Entitlement != 0
 	return backwards || tooLarge || looksClosed || r.hasInvalidCarry() || min(r.Limit, r.Paid, r.Imported) < 0
 }
 

@@ -38,6 +38,8 @@ type Usage struct {
 	Plan quota.Tokens
 	// NamedPlan is that plan. It is nil if it was named only by its limit, before cluster version 15.
 	NamedPlan *Plan
+	// PlanIsUnconfirmed says that a request has changed the plan, and that no command has named the new one since.
+	PlanIsUnconfirmed bool
 	// PlanLimit is that plan's limit in the rules, if the key has a temporary limit under any plan. Otherwise it is nil.
 	PlanLimit *rules.Limit
 	// ServesOverage says that nothing is denied when Limit is used up.
@@ -158,6 +160,7 @@ func (b *Books) usage(k quota.Key, a *account) Usage {
 		Key: k, Counted: b.cells.lasting(a.limit), Limit: a.capacity().Burst, Used: a.usedAt(&b.accountContext),
 		Window: a.presentWindow(&b.accountContext), Changed: a.at, Customer: *a.customerOrZero(), Plan: a.chosen,
 		NamedPlan: a.statement.Newest, ServesOverage: a.servesOverage(), Anchor: a.anchor(),
+		PlanIsUnconfirmed: a.statement.Change.isUnconfirmed(),
 	}
 	if plan := planWithID(b.plans.byKey[k], a.planID); plan != nil {
 		u.PlanLimit = plan.Limit

@@ -49,6 +49,8 @@ type commandBehaviour interface {
 	earlyRefunds(entries []usage.Entry) (early, rest []usage.Entry)
 	amend(b *Books, m *Amendment)
 	sharesPeriods() bool
+	joinsNearDates() bool
+	keepsLongerPeriods(b *Books, d *dateChange) bool
 	rechecks(booked *bookedLine, a *account) bool
 	grantUncounted(b *Books, r *region, k quota.Key, a *account, proposed quota.Tokens) quota.Tokens
 	chargedSuccessor(b *Books, successor quota.Key, a *account)
@@ -160,7 +162,7 @@ func (b *Books) upgradeIsEdit(to quota.ClusterVersion) bool {
 }
 
 // upgradeChangesEnds reports whether the step to a version changes what a period states at its end. From version 17 on,
-// refunds expire later.
+// refunds expire later, and an unused period before the first billing date is not stated.
 func (b *Books) upgradeChangesEnds(to quota.ClusterVersion) bool {
 	return b.cfg.Cluster < quota.CommandsVersion && quota.CommandsVersion <= to
 }
@@ -170,6 +172,9 @@ func (b *Books) keepsVersion(was Config) bool { return was.Cluster == b.cfg.Clus
 
 // Needs returns the minimum cluster version that supports every field set in the command.
 func (p *Command) Needs() quota.ClusterVersion {
+	if p.needsCommands() {
+		return quota.CommandsVersion
+	}
 	if len(p.Awaited) > 0 || slices.ContainsFunc(p.Accounts, Account.needsSettlement) {
 		return quota.SettlementVersion
 	}
@@ -210,6 +215,28 @@ func (p *Command) Needs() quota.ClusterVersion {
 		return quota.CustomerVersion
 	}
 	return quota.BudgetVersion
+}
+
+func (p *Command) needsCommands() bool {
+	if p.Amendment != nil && slices.ContainsFunc(p.Amendment.Changes, func(c Change) bool { return c.MovesLonger }) {
+		return true
+	}
+	isNew := func(e Event) bool { return e.IsMeter || e.Period.OveragePlan != "" }
+	return slices.ContainsFunc(p.Events, isNew) || slices.ContainsFunc(p.Accounts, Account.needsCommands)
+}
+
+func (a Account) needsCommands() bool {
+	if a.Statement.Change != nil || len(a.Statement.Outlasting) > 0 {
+		return true
+	}
+	c := a.Customer
+	if c == nil {
+		return false
+	}
+	if c.Record != nil && slices.ContainsFunc(c.Record.Edits, func(e Edit) bool { return e.Plan != "" }) {
+		return true
+	}
+	return slices.ContainsFunc(c.Closed, func(p Period) bool { return p.OveragePlan != "" })
 }
 
 func (a Account) needsSettlement() bool {

@@ -28,7 +28,7 @@ func fromAmendment(a *budget.Amendment) *ledgerv1.Amendment {
 			Id: c.ID, TopUp: int64(c.TopUp), Remove: c.Remove,
 			AnchorTime: uint32(c.AnchorTime), Renewal: c.Renewal, Chosen: int64(c.Chosen),
 			BroughtBalance: int64(c.Brought.Balance), BroughtUsed: int64(c.Brought.Used), Revises: c.Revises,
-			ImportsPlan: c.ImportsPlan, Plan: uint64(c.Plan), OwnAnchor: c.OwnAnchor,
+			ImportsPlan: c.ImportsPlan, Plan: uint64(c.Plan), OwnAnchor: c.OwnAnchor, MovesLonger: c.MovesLonger,
 		}
 	})}
 }
@@ -44,7 +44,7 @@ func toAmendment(m *ledgerv1.Amendment) *budget.Amendment {
 			AnchorTime: rules.TimeOfDay(c.GetAnchorTime()), Renewal: c.GetRenewal(), Chosen: quota.Tokens(c.GetChosen()),
 			Brought: budget.Brought{Balance: quota.Tokens(c.GetBroughtBalance()), Used: quota.Tokens(c.GetBroughtUsed())},
 			Revises: c.GetRevises(), ImportsPlan: c.GetImportsPlan(), Plan: rules.PlanID(c.GetPlan()),
-			OwnAnchor: c.GetOwnAnchor(),
+			OwnAnchor: c.GetOwnAnchor(), MovesLonger: c.GetMovesLonger(),
 		}
 	})}
 }
@@ -109,7 +109,7 @@ func toLateUsage(m *ledgerv1.LateUsage) budget.LateUsage {
 func fromRecordEdit(e budget.Edit) *ledgerv1.RecordEdit {
 	return &ledgerv1.RecordEdit{
 		AtUs: int64(e.At), Who: e.Who, Reason: e.Reason, Limit: int64(e.Limit), Anchor: uint32(e.Anchor),
-		Id: e.ID, TopUp: int64(e.TopUp), AnchorTime: uint32(e.AnchorTime), Renewal: e.Renewal,
+		Id: e.ID, TopUp: int64(e.TopUp), AnchorTime: uint32(e.AnchorTime), Renewal: e.Renewal, Plan: e.Plan,
 	}
 }
 
@@ -118,7 +118,7 @@ func toRecordEdit(m *ledgerv1.RecordEdit) budget.Edit {
 	return budget.Edit{
 		At: quota.Micros(m.GetAtUs()), Who: unique.Make(m.GetWho()).Value(), Reason: unique.Make(m.GetReason()).Value(),
 		Limit: quota.Tokens(m.GetLimit()), Anchor: rules.Date(m.GetAnchor()), ID: m.GetId(), TopUp: quota.Tokens(m.GetTopUp()),
-		AnchorTime: rules.TimeOfDay(m.GetAnchorTime()), Renewal: m.GetRenewal(),
+		AnchorTime: rules.TimeOfDay(m.GetAnchorTime()), Renewal: m.GetRenewal(), Plan: unique.Make(m.GetPlan()).Value(),
 	}
 }
 
@@ -129,6 +129,7 @@ func fromPeriod(p budget.Period) *ledgerv1.Period {
 		Unplaced: int64(p.Unplaced), LatestUs: int64(p.Latest), Overdrawn: int64(p.Overdrawn), Imported: int64(p.Imported),
 		ChargedCarry: p.ChargedCarry, PaidCarry: p.PaidCarry, ClosedAs: []byte(p.ClosedAs), LimitName: p.LimitName,
 		HasStatement: p.HasStatement, Plan: p.Plan, Included: int64(p.Included), Entitlement: int64(p.Entitlement),
+		OveragePlan: p.OveragePlan,
 	}
 	if p.HasBalance {
 		m.ClosingBalance = new(int64(p.Balance))
@@ -146,7 +147,7 @@ func toPeriod(m *ledgerv1.Period) budget.Period {
 		Balance: quota.Tokens(m.GetClosingBalance()), HasBalance: m != nil && m.ClosingBalance != nil,
 		ClosedAs: budget.FormerKey(m.GetClosedAs()), HasStatement: m.GetHasStatement(), Plan: m.GetPlan(),
 		Included: quota.Tokens(m.GetIncluded()), Entitlement: quota.Tokens(m.GetEntitlement()),
-		LimitName: m.GetLimitName(),
+		LimitName: m.GetLimitName(), OveragePlan: m.GetOveragePlan(),
 	}
 }
 
@@ -163,7 +164,7 @@ func toAbsence(m *ledgerv1.Absence) budget.Absence {
 func fromEvent(e budget.Event) *ledgerv1.Event {
 	return &ledgerv1.Event{
 		Id: e.ID, Key: []byte(e.Key), Percent: e.Percent, Period: fromPeriod(e.Period), Balance: int64(e.Balance),
-		Occasion: e.Occasion, Needed: int64(e.Needed),
+		Occasion: e.Occasion, Needed: int64(e.Needed), Meter: e.IsMeter,
 		Corrected: int64(e.Corrected), CorrectedToBalance: int64(e.CorrectedToBalance),
 	}
 }
@@ -173,6 +174,7 @@ func toEvent(m *ledgerv1.Event) budget.Event {
 		ID: m.GetId(), Key: quota.Key(m.GetKey()), Percent: m.GetPercent(), Period: toPeriod(m.GetPeriod()),
 		Balance: quota.Tokens(m.GetBalance()), Occasion: m.GetOccasion(), Needed: quota.Tokens(m.GetNeeded()),
 		Corrected: quota.Tokens(m.GetCorrected()), CorrectedToBalance: quota.Tokens(m.GetCorrectedToBalance()),
+		IsMeter: m.GetMeter(),
 	}
 }
 

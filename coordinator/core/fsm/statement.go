@@ -17,6 +17,7 @@ func fromStatement(s budget.Statement) *ledgerv1.Statement {
 		Newest: fromPlan(s.Newest), Largest: fromPlan(s.Largest), Tiers: each(s.Tiers, fromTier),
 		Plans: each(s.Plans, fromPlanUse), Forgiven: int64(s.Forgiven), Taken: int64(s.Taken),
 		Replaced: int64(s.Replaced), ReplacedAtUs: int64(s.ReplacedAt),
+		Change: fromPlanChange(s.Change), Outlasting: each(s.Outlasting, fromOutlasting),
 	}
 }
 
@@ -26,6 +27,7 @@ func toStatement(m *ledgerv1.Statement) budget.Statement {
 		Plans:    each(m.GetPlans(), toPlanUse),
 		Forgiven: quota.Tokens(m.GetForgiven()), Taken: quota.Tokens(m.GetTaken()),
 		Replaced: quota.Tokens(m.GetReplaced()), ReplacedAt: quota.Micros(m.GetReplacedAtUs()),
+		Change: toPlanChange(m.GetChange()), Outlasting: each(m.GetOutlasting(), toOutlasting),
 	}
 }
 
@@ -58,6 +60,31 @@ func toPlanUse(m *ledgerv1.PlanUse) budget.PlanUse {
 		Plan: toPlan(m.GetPlan()), Used: quota.Tokens(m.GetUsed()), Early: quota.Tokens(m.GetEarly()),
 		Last: quota.Micros(m.GetLastUs()),
 	}
+}
+
+func fromPlanChange(c *budget.PlanChange) *ledgerv1.PlanChange {
+	if c == nil {
+		return nil
+	}
+	return &ledgerv1.PlanChange{Previous: uint64(c.Previous), AtUs: int64(c.At), CommandedAtUs: int64(c.CommandedAt)}
+}
+
+func toPlanChange(m *ledgerv1.PlanChange) *budget.PlanChange {
+	if m == nil {
+		return nil
+	}
+	return &budget.PlanChange{
+		Previous: rules.PlanID(m.GetPrevious()), At: quota.Micros(m.GetAtUs()),
+		CommandedAt: quota.Micros(m.GetCommandedAtUs()),
+	}
+}
+
+func fromOutlasting(o budget.Outlasting) *ledgerv1.Outlasting {
+	return &ledgerv1.Outlasting{Plan: fromPlan(o.Plan), Tokens: int64(o.Tokens)}
+}
+
+func toOutlasting(m *ledgerv1.Outlasting) budget.Outlasting {
+	return budget.Outlasting{Plan: toPlan(m.GetPlan()), Tokens: quota.Tokens(m.GetTokens())}
 }
 
 func fromTier(t budget.Tier) *ledgerv1.Tier {

@@ -25,7 +25,7 @@ func checkID(what, id string) error {
 // amountOf converts a number of requests to tokens. Fractions must be a multiple of one hit of the limit.
 func amountOf(what string, n float64, l *rules.Limit) (quota.Tokens, error) {
 	if !(math.Abs(n) <= float64(quota.MaxWhole)) { // also rejects NaN
-		return 0, invalidf("the %s is %v, but must be at most %d", what, n, quota.MaxWhole)
+		return 0, invalidf("the %s is %v, but must be at most %d; %s", what, n, quota.MaxWhole, quota.LargerUnits)
 	}
 	exact := n * float64(quota.Token)
 	amount := quota.Tokens(math.Round(exact))
@@ -72,7 +72,9 @@ func topUpOf(req *quoratev1.TopUpCustomerRequest, l *rules.Limit) (quota.Tokens,
 		return 0, invalidf("specify `amount` or `decimal_amount`, not both")
 	case req.GetDecimalAmount() != 0:
 		return amountOf("amount", req.GetDecimalAmount(), l)
-	case n == 0 || n < -quota.MaxWhole || n > quota.MaxWhole:
+	case n < -quota.MaxWhole || n > quota.MaxWhole:
+		return 0, invalidf("the amount is %d, but must be at most %d; %s", n, quota.MaxWhole, quota.LargerUnits)
+	case n == 0:
 		return 0, invalidf("the amount is %d; specify 1 to %d, or a negative number to deduct that much", n,
 			quota.MaxWhole)
 	}

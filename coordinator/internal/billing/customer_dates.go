@@ -1,18 +1,21 @@
 package billing
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/usage"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
 // This file spreads a request over a customer's budgets. A plan goes to each counter that has it, a billing date to
 // the monthly and yearly budgets, and a renewal to the monthly ones. A budget with a date of its own keeps that. A
-// limit, a version, a balance and imported usage are those of one budget.
+// limit, a version, a balance and imported usage are those of one budget. But a call that changes the plan of several
+// products may remove all their custom limits, and may have the version of the first.
 
 // order is a request to set, import or renew a customer.
 type order struct {
@@ -20,12 +23,16 @@ type order struct {
 	// hasVersion says that the request has if_version.
 	hasVersion bool
 	renews     bool
+	isImport   bool
 }
 
 func (o order) needsOneBudget() bool {
 	hasLimit := o.row.Limit != nil || o.row.GetClearLimit()
 	return hasLimit || o.hasVersion || o.row.GetBalance() != 0 || o.row.GetUsed() != 0
 }
+
+// fitsSeveralProducts reports whether an order that needsOneBudget can be for a whole customer instead.
+func (o order) fitsSeveralProducts() bool { return o.row.Limit == nil && !o.isImport }
 
 // moves reports whether the order moves the periods of a budget that follows its customer.
 func (o order) moves(l *rules.Limit) bool {
@@ -45,6 +52,8 @@ type spread struct {
 	isNamed  bool
 	// isFirst says that found is the budget whose date counts most.
 	isFirst bool
+	// clearsAllLimits says that the siblings lose their custom limits, too.
+	clearsAllLimits bool
 	// dated are the budgets that get the customer's new date. The first one gives it its time zone.
 	dated []foundCustomer
 }
@@ -58,6 +67,9 @@ func (s *Service) resolve(f *customerFinder, o order) (sp spread, err error) {
 		sp.dated = s.budgetsToMove(&w, o)
 	}
 	switch hasPlan := slices.ContainsFunc(w.budgets, f.hasPlanOf(o.row)); {
+	case o.needsOneBudget() && w.oneErr != nil && hasPlan && len(w.budgets) > 1:
+		sp.found, err = w.forSeveralProducts(o, sp.dated)
+		sp.clearsAllLimits = o.row.GetClearLimit()
 	case sp.isNamed, o.needsOneBudget():
 		sp.found, err = w.one, w.oneErr
 	case len(sp.dated) > 0 && !slices.ContainsFunc(sp.dated, w.one.isSame):
@@ -76,6 +88,23 @@ func (s *Service) resolve(f *customerFinder, o order) (sp spread, err error) {
 	sp.warnOfOwnDates(o)
 	sp.change, err = customerTerms{o.row.Limit, o.row.GetClearLimit(), o.row.Anchor}.change(&sp.found, sp.datedBy())
 	return sp, err
+}
+
+// forSeveralProducts returns spread.found for an order that has the plan of several products, and needsOneBudget. The
+// customer's version is the one that GetCustomer shows for their keys, so that budget must take part in the order.
+// dated is spread.dated.
+func (w *wholeCustomer) forSeveralProducts(o order, dated []foundCustomer) (foundCustomer, error) {
+	first := w.budgets[0]
+	missesPlan := o.hasVersion && first.plan == 0
+	missesDate := (o.renews || o.row.Anchor != nil) && !slices.ContainsFunc(dated, first.isSame)
+	if o.fitsSeveralProducts() && !missesPlan && !missesDate {
+		return first, nil
+	}
+	var names []string
+	for _, b := range w.budgets {
+		names = append(names, cmp.Or(decodeKey(b.Key).budget, namelessBudget))
+	}
+	return foundCustomer{}, severalBudgetsError(names)
 }
 
 // budgetsToMove returns spread.dated. If each budget has a date of its own, the order can only mean them all.
@@ -124,22 +153,26 @@ func (sp *spread) siblingChanges() (all []budget.Change) {
 			c.AnchorTime = sp.change.AnchorTime
 			c.Renewal = sp.change.Renewal
 		}
-		if c.Anchor != nil || c.NamesPlan() {
+		if sp.clearsAllLimits {
+			c.Limit = sp.change.Limit
+		}
+		if c.Anchor != nil || c.Limit != nil || c.NamesPlan() {
 			all = append(all, c)
 		}
 	}
 	return all
 }
 
-// neededSiblingChanges is siblingChanges for a call that sets or renews, without those that would do nothing.
+// neededSiblingChanges is siblingChanges for a call that sets or renews, without those that would do nothing. A plan
+// that a budget has already still does something: it outranks the requests with the previous one.
 func (sp *spread) neededSiblingChanges(books *budget.Books) []budget.Change {
 	if sp.isNamed {
 		return nil
 	}
 	return slices.DeleteFunc(sp.siblingChanges(), func(c budget.Change) bool {
-		u := books.Usage(c.Key)
-		changesPlan := c.NamesPlan() && !u.HasPlanOf(&c)
-		return c.Renewal == "" && !changesPlan && !changesAnchor(c, u.Customer.Record)
+		r := books.Usage(c.Key).Customer.Record
+		clearsLimit := c.Limit != nil && r != nil && r.Limit != usage.None
+		return c.Renewal == "" && !c.NamesPlan() && !clearsLimit && !changesAnchor(c, r)
 	})
 }
 
@@ -167,6 +200,12 @@ func (sp *spread) confineAnchor(v View, pending map[quota.Key]rules.Anchor) {
 		sp.change.OwnAnchor = true // to repeat the date of a renewal must not move the longer periods
 		return
 	}
+	if !sp.isNamed && sp.repeatsMonthlyDate(books) {
+		sp.change.Anchor = &stored.Date
+		sp.change.AnchorTime = stored.Time
+		sp.change.OwnAnchor = true
+		return
+	}
 	hasOtherDate := func(b foundCustomer) bool {
 		other, isPending := pending[b.Key]
 		if !isPending {
@@ -176,6 +215,22 @@ func (sp *spread) confineAnchor(v View, pending map[quota.Key]rules.Anchor) {
 	}
 	isBesideBudget := sp.found.terms.IsMeter() && slices.ContainsFunc(sp.siblings, isBudget)
 	sp.change.OwnAnchor = sp.isNamed && (isBesideBudget || slices.ContainsFunc(sp.siblings, hasOtherDate))
+	sp.change.MovesLonger = !sp.change.OwnAnchor && sp.movesYear(v)
+}
+
+// movesYear returns Change.MovesLonger for a date of the whole customer: it takes an order that names such a budget.
+func (sp *spread) movesYear(v View) bool {
+	return sp.isNamed && sp.found.terms.Months() > 1 && v.Ledger.Version() >= quota.CommandsVersion
+}
+
+// repeatsMonthlyDate reports whether the order's date is one that a yearly budget already holds for the customer's
+// monthly ones, while it keeps its own period.
+func (sp *spread) repeatsMonthlyDate(books *budget.Books) bool {
+	r := books.Usage(sp.found.Key).Customer.Record
+	if sp.found.terms.Months() == 1 || r == nil || r.Shared == nil {
+		return false
+	}
+	return r.Shared.Monthly == anchorIn(sp.change) && r.Shared.Longer == r.Anchored()
 }
 
 func isBudget(b foundCustomer) bool { return !b.terms.IsMeter() }

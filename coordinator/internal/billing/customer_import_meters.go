@@ -95,6 +95,7 @@ func (r *importRow) takeAnchor(from *importRow) {
 	r.change.Anchor = from.change.Anchor
 	r.change.AnchorTime = from.change.AnchorTime
 	r.change.OwnAnchor = from.change.OwnAnchor
+	r.change.MovesLonger = from.change.MovesLonger
 }
 
 func anchorText(a rules.Anchor) string { return cmp.Or(a.String(), "`rule`") }

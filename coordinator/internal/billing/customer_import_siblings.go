@@ -23,6 +23,7 @@ func confineAnchors(v View, rows []importRow) {
 		r.confineAnchor(v, pending)
 		if r.change.OwnAnchor && r.isFirst && !v.Ledger.Books().CustomerHasDate(r.change.Key) {
 			r.change.OwnAnchor = r.anchor() == anchorOf(v.Ledger.Books().Usage(r.change.Key).Customer.Record)
+			r.change.MovesLonger = !r.change.OwnAnchor && r.movesYear(v)
 		}
 	}
 }

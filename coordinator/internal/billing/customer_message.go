@@ -93,7 +93,7 @@ func customerEdit(e budget.Edit) *quoratev1.CustomerEdit {
 	return &quoratev1.CustomerEdit{
 		Time: Timestamp(e.At), Who: e.Who, Reason: e.Reason, OwnLimit: customLimit(e.Limit),
 		Anchor:  rules.Anchor{Date: e.Anchor, Time: e.AnchorTime}.String(),
-		TopUpId: e.ID, TopUp: requests(e.TopUp), RenewalId: e.Renewal,
+		TopUpId: e.ID, TopUp: requests(e.TopUp), RenewalId: e.Renewal, Plan: e.Plan,
 	}
 }
 

@@ -8,8 +8,9 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// Exports print times in whole seconds, and invoices identify a period by its start or its end. So a renewal must not
-// end a period in the second in which it began, and waits for the next second instead.
+// Exports print times in whole seconds, and invoices identify a period by its start. So the books let no renewal close
+// a period in the second in which it began. A renewal that comes then waits for the next second, so that it takes
+// effect. Two at once under different keys can still meet in one second, and then share one new period.
 
 // commitMargin is how long before a period's regular end a renewal could be committed after it.
 const commitMargin = quota.Second / 10

@@ -8,6 +8,17 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
+func TestAnEventNamesItsMeterAndThePriceOfItsOverage(t *testing.T) {
+	e := budget.Event{Key: "api|org=acme", IsMeter: true, Period: budget.Period{HasStatement: true, Plan: "free"}}
+	if m := EventMessage(e); !m.GetMeter() || m.GetOveragePlan() != "free" {
+		t.Errorf("have %v", m)
+	}
+	e.Period.OveragePlan = "scale"
+	if m := EventMessage(e); m.GetPlan() != "free" || m.GetOveragePlan() != "scale" {
+		t.Errorf("have %v", m)
+	}
+}
+
 func TestACursorSkipsNoEvent(t *testing.T) {
 	q := budget.Queue{Gone: 5, Events: []budget.Event{
 		{ID: 10, Key: "shop|user=a", Percent: 80}, {ID: 11, Key: "shops|user=a"}, {ID: 20, Key: "shop|user=b#day"}, {ID: 21, Key: "shops|user=b"},

@@ -1,6 +1,8 @@
 package billing
 
 import (
+	"cmp"
+
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/quorate/quorate/coordinator/core/budget"
@@ -44,6 +46,7 @@ func setStatement(m *quoratev1.BudgetUsage, p budget.Period) {
 	m.FromBalanceMicrotokens = int64(p.Paid)
 	m.FromBalanceCarry = p.PaidCarry
 	m.Plan = p.Plan
+	m.OveragePlan = cmp.Or(p.OveragePlan, p.Plan)
 	m.IncludedMicrotokens = nil
 	if p.HasStatement {
 		m.IncludedMicrotokens = new(int64(p.Included))
@@ -54,7 +57,7 @@ func setStatement(m *quoratev1.BudgetUsage, p budget.Period) {
 func periodMessage(m *quoratev1.BudgetUsage) *quoratev1.CustomerPeriod {
 	p := &quoratev1.CustomerPeriod{
 		Start: periodBoundary(m.GetWindowStartUs()), End: periodBoundary(m.GetWindowEndUs()),
-		Limit: hits(m.GetLimitMicrotokens()), Plan: m.GetPlan(),
+		Limit: hits(m.GetLimitMicrotokens()), Plan: m.GetPlan(), OveragePlan: m.GetOveragePlan(),
 		Charged: protoconv.TotalCharged(m).Float(), FromBalance: protoconv.TotalFromBalance(m).Float(),
 		AwayAtStart: m.GetAwayAtStart(), AwayAtEnd: m.GetAwayAtEnd(), Shortened: m.GetShortened(),
 		Unplaced: hits(m.GetUnplacedMicrotokens()), Overdrawn: hits(m.GetOverdrawnMicrotokens()),

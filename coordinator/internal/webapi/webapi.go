@@ -13,6 +13,7 @@ import (
 	"mime"
 	"net"
 	"net/http"
+	"regexp"
 	"strings"
 
 	"github.com/grpc-ecosystem/grpc-gateway/v2/runtime"
@@ -24,6 +25,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/identity"
 	routes "github.com/quorate/quorate/coordinator/internal/webapi/quorate/v1"
+	"github.com/quorate/quorate/coordinator/quota"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -59,6 +61,7 @@ func New(leader grpc.ClientConnInterface, trustDomain string) (http.Handler, err
 			id, _ := identity.Peer(*r.TLS, trustDomain) // ServeHTTP has checked it
 			return metadata.Pairs(ForHeader, id.Path())
 		}),
+		runtime.WithErrorHandler(explainError),
 		runtime.WithRoutingErrorHandler(noRoute),
 		runtime.WithDisablePathLengthFallback(),
 	)}
@@ -120,6 +123,20 @@ func (h *handler) checkRequest(r *http.Request) error {
 
 func withStatus(code int, text string) error {
 	return &runtime.HTTPStatusError{HTTPStatus: code, Err: status.Error(codes.InvalidArgument, text)}
+}
+
+// limitTooLarge matches the decoder's error for a custom limit that does not fit its field.
+var limitTooLarge = regexp.MustCompile(`invalid value for uint32 field limit: "?(\d{10,40})\b`)
+
+// explainError writes an error. It rewords that of the decoder for too large a limit, which names only a Go type.
+func explainError(
+	ctx context.Context, mux *runtime.ServeMux, m runtime.Marshaler, w http.ResponseWriter, r *http.Request, err error,
+) {
+	if found := limitTooLarge.FindStringSubmatch(err.Error()); found != nil {
+		err = status.Errorf(codes.InvalidArgument, "the limit is %s, but must be at most %d; %s",
+			found[1], quota.MaxWhole, quota.LargerUnits)
+	}
+	runtime.DefaultHTTPErrorHandler(ctx, mux, m, w, r, err)
 }
 
 func noRoute(ctx context.Context, mux *runtime.ServeMux, m runtime.Marshaler, w http.ResponseWriter, r *http.Request, code int) {

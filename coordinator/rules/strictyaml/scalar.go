@@ -56,7 +56,10 @@ var wholeNumber = regexp.MustCompile(`^(0|[1-9][0-9_]*)$`)
 
 // Whole reads a decimal whole number from low to high. It refuses other spellings, because 010 can
 // mean 8 or 10. ok is false without a number.
-func (f Field) Whole(low, high uint64) (v uint64, ok bool) {
+func (f Field) Whole(low, high uint64) (v uint64, ok bool) { return f.WholeOr(low, high, "") }
+
+// WholeOr is Whole, with advice for a number above high.
+func (f Field) WholeOr(low, high uint64, advice string) (v uint64, ok bool) {
 	if !f.Exists() {
 		return 0, false
 	}
@@ -72,6 +75,8 @@ func (f Field) Whole(low, high uint64) (v uint64, ok bool) {
 	hint := ""
 	if tag == "!!str" && wholeNumber.MatchString(n.Value) {
 		hint = "; remove the quotes"
+	} else if v > high && advice != "" {
+		hint = "; " + advice
 	}
 	f.Problem("%s must be a whole number from %d to %d, not %s%s", f, low, high, Describe(n), hint)
 	return 0, false

@@ -115,7 +115,9 @@ type RecordChange struct {
 	// plan is from cluster version 15 on.
 	Plan uint64 `protobuf:"fixed64,22,opt,name=plan,proto3" json:"plan,omitempty"`
 	// own_anchor is from cluster version 16 on.
-	OwnAnchor     bool `protobuf:"varint,23,opt,name=own_anchor,json=ownAnchor,proto3" json:"own_anchor,omitempty"`
+	OwnAnchor bool `protobuf:"varint,23,opt,name=own_anchor,json=ownAnchor,proto3" json:"own_anchor,omitempty"`
+	// moves_longer is from cluster version 17 on.
+	MovesLonger   bool `protobuf:"varint,24,opt,name=moves_longer,json=movesLonger,proto3" json:"moves_longer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -258,6 +260,13 @@ func (x *RecordChange) GetPlan() uint64 {
 func (x *RecordChange) GetOwnAnchor() bool {
 	if x != nil {
 		return x.OwnAnchor
+	}
+	return false
+}
+
+func (x *RecordChange) GetMovesLonger() bool {
+	if x != nil {
+		return x.MovesLonger
 	}
 	return false
 }
@@ -873,16 +882,18 @@ func (x *Anchor) GetZone() string {
 }
 
 type RecordEdit struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	AtUs          int64                  `protobuf:"varint,1,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
-	Who           string                 `protobuf:"bytes,2,opt,name=who,proto3" json:"who,omitempty"`
-	Reason        string                 `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
-	Limit         int64                  `protobuf:"zigzag64,4,opt,name=limit,proto3" json:"limit,omitempty"`
-	Anchor        uint32                 `protobuf:"varint,5,opt,name=anchor,proto3" json:"anchor,omitempty"`
-	Id            string                 `protobuf:"bytes,6,opt,name=id,proto3" json:"id,omitempty"`
-	TopUp         int64                  `protobuf:"zigzag64,7,opt,name=top_up,json=topUp,proto3" json:"top_up,omitempty"`
-	AnchorTime    uint32                 `protobuf:"varint,8,opt,name=anchor_time,json=anchorTime,proto3" json:"anchor_time,omitempty"`
-	Renewal       string                 `protobuf:"bytes,9,opt,name=renewal,proto3" json:"renewal,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	AtUs       int64                  `protobuf:"varint,1,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
+	Who        string                 `protobuf:"bytes,2,opt,name=who,proto3" json:"who,omitempty"`
+	Reason     string                 `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	Limit      int64                  `protobuf:"zigzag64,4,opt,name=limit,proto3" json:"limit,omitempty"`
+	Anchor     uint32                 `protobuf:"varint,5,opt,name=anchor,proto3" json:"anchor,omitempty"`
+	Id         string                 `protobuf:"bytes,6,opt,name=id,proto3" json:"id,omitempty"`
+	TopUp      int64                  `protobuf:"zigzag64,7,opt,name=top_up,json=topUp,proto3" json:"top_up,omitempty"`
+	AnchorTime uint32                 `protobuf:"varint,8,opt,name=anchor_time,json=anchorTime,proto3" json:"anchor_time,omitempty"`
+	Renewal    string                 `protobuf:"bytes,9,opt,name=renewal,proto3" json:"renewal,omitempty"`
+	// plan is from cluster version 17 on.
+	Plan          string `protobuf:"bytes,10,opt,name=plan,proto3" json:"plan,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -980,6 +991,13 @@ func (x *RecordEdit) GetRenewal() string {
 	return ""
 }
 
+func (x *RecordEdit) GetPlan() string {
+	if x != nil {
+		return x.Plan
+	}
+	return ""
+}
+
 type TopUp struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -1073,7 +1091,9 @@ type Period struct {
 	Included     int64  `protobuf:"varint,17,opt,name=included,proto3" json:"included,omitempty"`
 	Entitlement  int64  `protobuf:"varint,18,opt,name=entitlement,proto3" json:"entitlement,omitempty"`
 	// limit_name is from cluster version 16 on.
-	LimitName     string `protobuf:"bytes,19,opt,name=limit_name,json=limitName,proto3" json:"limit_name,omitempty"`
+	LimitName string `protobuf:"bytes,19,opt,name=limit_name,json=limitName,proto3" json:"limit_name,omitempty"`
+	// overage_plan is from cluster version 17 on.
+	OveragePlan   string `protobuf:"bytes,20,opt,name=overage_plan,json=overagePlan,proto3" json:"overage_plan,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1241,6 +1261,13 @@ func (x *Period) GetLimitName() string {
 	return ""
 }
 
+func (x *Period) GetOveragePlan() string {
+	if x != nil {
+		return x.OveragePlan
+	}
+	return ""
+}
+
 type Absence struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	AtUs    int64                  `protobuf:"varint,1,opt,name=at_us,json=atUs,proto3" json:"at_us,omitempty"`
@@ -1321,8 +1348,10 @@ type Event struct {
 	Needed             int64                  `protobuf:"varint,7,opt,name=needed,proto3" json:"needed,omitempty"`
 	Corrected          int64                  `protobuf:"varint,8,opt,name=corrected,proto3" json:"corrected,omitempty"`
 	CorrectedToBalance int64                  `protobuf:"varint,9,opt,name=corrected_to_balance,json=correctedToBalance,proto3" json:"corrected_to_balance,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// meter is from cluster version 17 on.
+	Meter         bool `protobuf:"varint,10,opt,name=meter,proto3" json:"meter,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Event) Reset() {
@@ -1418,6 +1447,13 @@ func (x *Event) GetCorrectedToBalance() int64 {
 	return 0
 }
 
+func (x *Event) GetMeter() bool {
+	if x != nil {
+		return x.Meter
+	}
+	return false
+}
+
 var File_ledger_v1_customers_proto protoreflect.FileDescriptor
 
 const file_ledger_v1_customers_proto_rawDesc = "" +
@@ -1427,7 +1463,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x10\n" +
 	"\x03who\x18\x02 \x01(\tR\x03who\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x121\n" +
-	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\xe6\x03\n" +
+	"\achanges\x18\x04 \x03(\v2\x17.ledger.v1.RecordChangeR\achanges\"\x89\x04\n" +
 	"\fRecordChange\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x1d\n" +
 	"\aversion\x18\x02 \x01(\x04H\x00R\aversion\x88\x01\x01\x12\x19\n" +
@@ -1447,7 +1483,8 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\fimports_plan\x18\x15 \x01(\bR\vimportsPlan\x12\x12\n" +
 	"\x04plan\x18\x16 \x01(\x06R\x04plan\x12\x1d\n" +
 	"\n" +
-	"own_anchor\x18\x17 \x01(\bR\townAnchorB\n" +
+	"own_anchor\x18\x17 \x01(\bR\townAnchor\x12!\n" +
+	"\fmoves_longer\x18\x18 \x01(\bR\vmovesLongerB\n" +
 	"\n" +
 	"\b_versionB\b\n" +
 	"\x06_limitB\t\n" +
@@ -1506,7 +1543,7 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x06Anchor\x12\x12\n" +
 	"\x04date\x18\x01 \x01(\rR\x04date\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\rR\x04time\x12\x12\n" +
-	"\x04zone\x18\x03 \x01(\tR\x04zone\"\xdb\x01\n" +
+	"\x04zone\x18\x03 \x01(\tR\x04zone\"\xef\x01\n" +
 	"\n" +
 	"RecordEdit\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x10\n" +
@@ -1518,12 +1555,14 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\x06top_up\x18\a \x01(\x12R\x05topUp\x12\x1f\n" +
 	"\vanchor_time\x18\b \x01(\rR\n" +
 	"anchorTime\x12\x18\n" +
-	"\arenewal\x18\t \x01(\tR\arenewal\"_\n" +
+	"\arenewal\x18\t \x01(\tR\arenewal\x12\x12\n" +
+	"\x04plan\x18\n" +
+	" \x01(\tR\x04plan\"_\n" +
 	"\x05TopUp\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x16\n" +
 	"\x06tokens\x18\x02 \x01(\x12R\x06tokens\x12\x18\n" +
 	"\amissing\x18\x03 \x01(\x03R\amissing\x12\x14\n" +
-	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\xc8\x04\n" +
+	"\x05terms\x18\x04 \x01(\x06R\x05terms\"\xeb\x04\n" +
 	"\x06Period\x12\x19\n" +
 	"\bstart_us\x18\x01 \x01(\x03R\astartUs\x12\x15\n" +
 	"\x06end_us\x18\x02 \x01(\x03R\x05endUs\x12\x14\n" +
@@ -1546,13 +1585,14 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\bincluded\x18\x11 \x01(\x03R\bincluded\x12 \n" +
 	"\ventitlement\x18\x12 \x01(\x03R\ventitlement\x12\x1d\n" +
 	"\n" +
-	"limit_name\x18\x13 \x01(\tR\tlimitNameB\x12\n" +
+	"limit_name\x18\x13 \x01(\tR\tlimitName\x12!\n" +
+	"\foverage_plan\x18\x14 \x01(\tR\voveragePlanB\x12\n" +
 	"\x10_closing_balance\"k\n" +
 	"\aAbsence\x12\x13\n" +
 	"\x05at_us\x18\x01 \x01(\x03R\x04atUs\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x19\n" +
 	"\buntil_us\x18\x03 \x01(\x03R\auntilUs\x12\x18\n" +
-	"\adropped\x18\x04 \x01(\bR\adropped\"\x8c\x02\n" +
+	"\adropped\x18\x04 \x01(\bR\adropped\"\xa2\x02\n" +
 	"\x05Event\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x18\n" +
@@ -1562,7 +1602,9 @@ const file_ledger_v1_customers_proto_rawDesc = "" +
 	"\boccasion\x18\x06 \x01(\x06R\boccasion\x12\x16\n" +
 	"\x06needed\x18\a \x01(\x03R\x06needed\x12\x1c\n" +
 	"\tcorrected\x18\b \x01(\x03R\tcorrected\x120\n" +
-	"\x14corrected_to_balance\x18\t \x01(\x03R\x12correctedToBalanceB5Z3github.com/quorate/quorate/proto/ledger/v1;ledgerv1b\x06proto3"
+	"\x14corrected_to_balance\x18\t \x01(\x03R\x12correctedToBalance\x12\x14\n" +
+	"\x05meter\x18\n" +
+	" \x01(\bR\x05meterB5Z3github.com/quorate/quorate/proto/ledger/v1;ledgerv1b\x06proto3"
 
 var (
 	file_ledger_v1_customers_proto_rawDescOnce sync.Once

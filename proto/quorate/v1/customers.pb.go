@@ -133,14 +133,15 @@ type SetCustomerRequest struct {
 	Budget string `protobuf:"bytes,3,opt,name=budget,proto3" json:"budget,omitempty"`
 	// The customer's custom quota per period. Absent, it stays as it is.
 	Limit *uint32 `protobuf:"varint,4,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
-	// Removes the custom limit, so that the rule's number counts.
+	// Removes the custom limit, so that the rule's number counts. With a plan of several products, it does so for each.
 	ClearLimit bool `protobuf:"varint,5,opt,name=clear_limit,json=clearLimit,proto3" json:"clear_limit,omitempty"`
 	// A date like "2026-01-17" or a time like "2026-01-17T09:30:00Z" at which one of the customer's periods begins. Later
 	// ones begin at the same time of day in the rule's time zone. The running period keeps its start and its use, and ends
-	// when the next one begins by the new anchor. Absent, it stays as it is; "" removes it.
+	// when the next one begins by the new anchor. A used year keeps its end if the customer also has a monthly budget, unless
+	// budget names it. Absent, it stays as it is; "" removes it.
 	Anchor *string `protobuf:"bytes,6,opt,name=anchor,proto3,oneof" json:"anchor,omitempty"`
-	// The version that the record must have, 0 for no record. Otherwise the answer is ABORTED, unless the record has the
-	// values of this request already.
+	// The version that the record must have, 0 for no record. Otherwise the answer is ABORTED, unless the customer has the
+	// values and the plan of this request already.
 	IfVersion *uint64 `protobuf:"varint,7,opt,name=if_version,json=ifVersion,proto3,oneof" json:"if_version,omitempty"`
 	// Why, in at most 200 characters.
 	Reason string `protobuf:"bytes,8,opt,name=reason,proto3" json:"reason,omitempty"`
@@ -1246,7 +1247,7 @@ type Customer struct {
 	Keys   map[string]string `protobuf:"bytes,3,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// The name of the limit or the counter, empty for the only limit of a rule.
 	Budget string `protobuf:"bytes,4,opt,name=budget,proto3" json:"budget,omitempty"`
-	// The version of the record, which grows with each change. 0 means that there is no record.
+	// The version of the record, which grows with each change, also of the plan by a call of this API. 0 means that there is no record.
 	Version uint64 `protobuf:"varint,5,opt,name=version,proto3" json:"version,omitempty"`
 	// The limit of the record, absent if the rule's counts.
 	OwnLimit *uint32 `protobuf:"varint,6,opt,name=own_limit,json=ownLimit,proto3,oneof" json:"own_limit,omitempty"`
@@ -1497,7 +1498,9 @@ type CustomerPeriod struct {
 	// it began before cluster version 15, or its budget has become a token bucket or a sliding window.
 	Included *float64 `protobuf:"fixed64,15,opt,name=included,proto3,oneof" json:"included,omitempty"`
 	// The part of charged that is neither included nor paid from the balance. An invoice is this times the price.
-	Overage       *float64 `protobuf:"fixed64,16,opt,name=overage,proto3,oneof" json:"overage,omitempty"`
+	Overage *float64 `protobuf:"fixed64,16,opt,name=overage,proto3,oneof" json:"overage,omitempty"`
+	// The plan whose price applies to overage. It differs from plan only if a call has outlasted a downgrade or a cancellation.
+	OveragePlan   string `protobuf:"bytes,17,opt,name=overage_plan,json=overagePlan,proto3" json:"overage_plan,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1642,6 +1645,13 @@ func (x *CustomerPeriod) GetOverage() float64 {
 		return *x.Overage
 	}
 	return 0
+}
+
+func (x *CustomerPeriod) GetOveragePlan() string {
+	if x != nil {
+		return x.OveragePlan
+	}
+	return ""
 }
 
 // What was given back of a period's charges after it had closed.
@@ -1792,7 +1802,9 @@ type CustomerEdit struct {
 	TopUpId string  `protobuf:"bytes,6,opt,name=top_up_id,json=topUpId,proto3" json:"top_up_id,omitempty"`
 	TopUp   float64 `protobuf:"fixed64,7,opt,name=top_up,json=topUp,proto3" json:"top_up,omitempty"`
 	// The id of a renewal.
-	RenewalId     string `protobuf:"bytes,8,opt,name=renewal_id,json=renewalId,proto3" json:"renewal_id,omitempty"`
+	RenewalId string `protobuf:"bytes,8,opt,name=renewal_id,json=renewalId,proto3" json:"renewal_id,omitempty"`
+	// The plan that the change has set, if any.
+	Plan          string `protobuf:"bytes,9,opt,name=plan,proto3" json:"plan,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1879,6 +1891,13 @@ func (x *CustomerEdit) GetTopUp() float64 {
 func (x *CustomerEdit) GetRenewalId() string {
 	if x != nil {
 		return x.RenewalId
+	}
+	return ""
+}
+
+func (x *CustomerEdit) GetPlan() string {
+	if x != nil {
+		return x.Plan
 	}
 	return ""
 }
@@ -2370,7 +2389,11 @@ type CustomerEvent struct {
 	// The part of charged that is neither included nor paid from the balance.
 	Overage *float64 `protobuf:"fixed64,21,opt,name=overage,proto3,oneof" json:"overage,omitempty"`
 	// The account's id, as in the export.
-	Account       string `protobuf:"bytes,22,opt,name=account,proto3" json:"account,omitempty"`
+	Account string `protobuf:"bytes,22,opt,name=account,proto3" json:"account,omitempty"`
+	// The plan whose price applies to overage.
+	OveragePlan string `protobuf:"bytes,23,opt,name=overage_plan,json=overagePlan,proto3" json:"overage_plan,omitempty"`
+	// True at the end of a meter's period. All its usage is overage, so skip it unless you sell that meter.
+	Meter         bool `protobuf:"varint,24,opt,name=meter,proto3" json:"meter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2559,6 +2582,20 @@ func (x *CustomerEvent) GetAccount() string {
 	return ""
 }
 
+func (x *CustomerEvent) GetOveragePlan() string {
+	if x != nil {
+		return x.OveragePlan
+	}
+	return ""
+}
+
+func (x *CustomerEvent) GetMeter() bool {
+	if x != nil {
+		return x.Meter
+	}
+	return false
+}
+
 var File_quorate_v1_customers_proto protoreflect.FileDescriptor
 
 const file_quorate_v1_customers_proto_rawDesc = "" +
@@ -2733,7 +2770,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\f\n" +
 	"\n" +
-	"_own_limit\"\xe4\x04\n" +
+	"_own_limit\"\x87\x05\n" +
 	"\x0eCustomerPeriod\x120\n" +
 	"\x05start\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05start\x12,\n" +
 	"\x03end\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x03end\x12\x14\n" +
@@ -2751,7 +2788,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x0fclosing_balance\x18\r \x01(\x01H\x00R\x0eclosingBalance\x88\x01\x01\x12\x12\n" +
 	"\x04plan\x18\x0e \x01(\tR\x04plan\x12\x1f\n" +
 	"\bincluded\x18\x0f \x01(\x01H\x01R\bincluded\x88\x01\x01\x12\x1d\n" +
-	"\aoverage\x18\x10 \x01(\x01H\x02R\aoverage\x88\x01\x01B\x12\n" +
+	"\aoverage\x18\x10 \x01(\x01H\x02R\aoverage\x88\x01\x01\x12!\n" +
+	"\foverage_plan\x18\x11 \x01(\tR\voveragePlanB\x12\n" +
 	"\x10_closing_balanceB\v\n" +
 	"\t_includedB\n" +
 	"\n" +
@@ -2768,7 +2806,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x1c\n" +
 	"\tallowance\x18\x02 \x01(\x01R\tallowance\x129\n" +
 	"\n" +
-	"away_since\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\tawaySince\"\x82\x02\n" +
+	"away_since\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\tawaySince\"\x96\x02\n" +
 	"\fCustomerEdit\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x10\n" +
 	"\x03who\x18\x02 \x01(\tR\x03who\x12\x16\n" +
@@ -2778,7 +2816,8 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\ttop_up_id\x18\x06 \x01(\tR\atopUpId\x12\x15\n" +
 	"\x06top_up\x18\a \x01(\x01R\x05topUp\x12\x1d\n" +
 	"\n" +
-	"renewal_id\x18\b \x01(\tR\trenewalIdB\f\n" +
+	"renewal_id\x18\b \x01(\tR\trenewalId\x12\x12\n" +
+	"\x04plan\x18\t \x01(\tR\x04planB\f\n" +
 	"\n" +
 	"_own_limit\"\x82\x02\n" +
 	"\x12ExportUsageRequest\x12\x16\n" +
@@ -2826,7 +2865,7 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\vnext_cursor\x18\x02 \x01(\tR\n" +
 	"nextCursor\x12\x12\n" +
 	"\x04more\x18\x03 \x01(\bR\x04more\x12\x16\n" +
-	"\x06missed\x18\x04 \x01(\bR\x06missed\"\xb3\x06\n" +
+	"\x06missed\x18\x04 \x01(\bR\x06missed\"\xec\x06\n" +
 	"\rCustomerEvent\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12.\n" +
@@ -2851,7 +2890,9 @@ const file_quorate_v1_customers_proto_rawDesc = "" +
 	"\x04plan\x18\x13 \x01(\tR\x04plan\x12\x1f\n" +
 	"\bincluded\x18\x14 \x01(\x01H\x00R\bincluded\x88\x01\x01\x12\x1d\n" +
 	"\aoverage\x18\x15 \x01(\x01H\x01R\aoverage\x88\x01\x01\x12\x18\n" +
-	"\aaccount\x18\x16 \x01(\tR\aaccount\x1a7\n" +
+	"\aaccount\x18\x16 \x01(\tR\aaccount\x12!\n" +
+	"\foverage_plan\x18\x17 \x01(\tR\voveragePlan\x12\x14\n" +
+	"\x05meter\x18\x18 \x01(\bR\x05meter\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\v\n" +

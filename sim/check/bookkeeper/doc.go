@@ -7,6 +7,7 @@
 //	Account   what the credit pays and gets back, and what is left
 //	Seats     how much a period's limits include
 //	Customer  the invoices that follow from these, computed the slow way from all calls in their true order
+//	Job       a call that can outlast its period and its plan
 //
 // Subscription says when the periods of a customer's accounts end: which inherit a date, and which renew together.
 //

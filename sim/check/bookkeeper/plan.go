@@ -9,6 +9,7 @@ type Plan struct {
 	ServesOverage bool
 }
 
+// call is a time at which the customer had a plan. Its cost is 0 if a command tells of that.
 type call struct {
 	plan          Plan
 	cost          int64
@@ -16,30 +17,33 @@ type call struct {
 }
 
 // calls are those of one period, in true order.
-type calls []call
+type calls []*call
 
 // costOf returns what some calls have cost, but no more than the period has charged after its refunds.
 func (all calls) costOf(charged int64, isWanted func(call) bool) (sum int64) {
 	for _, c := range all {
-		if isWanted(c) {
+		if isWanted(*c) {
 			sum += c.cost
 		}
 	}
 	return min(sum, charged)
 }
 
-// planOfPeriod applies the rule of docs/reference/billing.md. last is the customer's plan at the period's end.
-func (all calls) planOfPeriod(last Plan, charged int64) Plan {
+// counting returns the plans that count, in the order in which the customer had them. last is their present plan.
+func (all calls) counting(last Plan, charged int64) (plans []Plan) {
 	early := all.costOf(charged, func(c call) bool { return c.isInFirstHour })
-	withOverage := all.costOf(charged, func(c call) bool { return c.plan.ServesOverage })
-
-	var counting []Plan // in the order in which the customer had them
 	for _, c := range all {
 		if !c.isInFirstHour || c.plan.ServesOverage && early > c.plan.Limit {
-			counting = append(counting, c.plan)
+			plans = append(plans, c.plan)
 		}
 	}
-	counting = append(counting, last)
+	return append(plans, last)
+}
+
+// planOfPeriod applies the rule of docs/reference/billing.md. last is the customer's plan at the period's end.
+func (all calls) planOfPeriod(last Plan, charged int64) Plan {
+	withOverage := all.costOf(charged, func(c call) bool { return c.plan.ServesOverage })
+	counting := all.counting(last, charged)
 
 	servesOverage := func(p Plan) bool { return p.ServesOverage }
 	hasOverage := slices.ContainsFunc(counting, servesOverage)

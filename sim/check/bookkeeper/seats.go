@@ -23,6 +23,16 @@ func (s *Seats) Serve(cost, limit int64) {
 	s.served = append(slices.Clip(s.served), group{limit, cost}) // copies of s share the list
 }
 
+// highestLimit returns how many tokens the period could have included, if its own limit is own.
+func (s *Seats) highestLimit(own int64) int64 {
+	for _, g := range s.served {
+		if g.tokens > 0 {
+			own = max(own, g.limit)
+		}
+	}
+	return max(0, own-s.Imported) + s.Forgiven
+}
+
 // Entitlement returns how many tokens the period can include, if its own limit is own.
 func (s *Seats) Entitlement(own int64) int64 {
 	all := append(slices.Clone(s.served), group{own, math.MaxInt64})

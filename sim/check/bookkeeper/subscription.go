@@ -1,13 +1,19 @@
 package bookkeeper
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Subscription keeps the periods of all accounts of one customer: their products, their cap, and the meters of their
 // keys. The zero value is a customer without a billing date or accounts.
 //
 // A billing date holds for every account that has no other of its own. A renewal closes the monthly ones among those,
-// and moves only their date.
+// and moves only their date. So does a new date, once a longer period is in use. Dates under a minute apart are one.
 type Subscription struct {
+	// IsVersion16 selects the rules of that cluster version: a new date moves all periods, dates must be equal to be one,
+	// and a renewal closes even a period that has just begun.
+	IsVersion16 bool
 	// monthly and longer are the dates for periods of one month and of several. They are zero without one.
 	monthly, longer time.Time
 	accounts        []*Periods
@@ -21,12 +27,17 @@ type Periods struct {
 	// own is the date that was set for this account alone, or zero.
 	own time.Time
 
+	// IsUsed is set once it has had a cost, or has closed a period that is kept.
+	IsUsed bool
+	// start is that of the running period, if a renewal or the end of another one has begun it.
+	start time.Time
+
 	// End and Charged are those of the running period.
 	End     time.Time
 	Charged int64
 	// Invoices are the closed periods with an amount.
 	Invoices []Invoice
-	// RenewedAt is the time of its last renewal.
+	// RenewedAt is the time of the last renewal that has closed a period.
 	RenewedAt time.Time
 }
 
@@ -57,21 +68,24 @@ func (s *Subscription) Pass(now time.Time) {
 // SetDate gives the customer a billing date, or none if it is zero. Running periods keep their usage.
 func (s *Subscription) SetDate(now, date time.Time) {
 	s.Pass(now)
-	s.forgetRepeatedDates()
+	isUsedYear := func(p *Periods) bool { return p.months > 1 && p.IsUsed }
+	movesYears := s.IsVersion16 || !slices.ContainsFunc(s.accounts, isUsedYear)
+	s.forgetRepeatedDates(movesYears)
 	s.monthly = date
-	s.longer = date
+	if movesYears {
+		s.longer = date
+	}
 	s.moveEnds(now)
 }
 
 // Renew closes the customer's monthly periods at now, and moves their date.
 func (s *Subscription) Renew(now, date time.Time) {
 	s.Pass(now)
-	s.forgetRepeatedDates()
+	s.forgetRepeatedDates(false)
 	s.monthly = date
 	for _, p := range s.accounts {
 		if p.months == 1 && s.isFollowedBy(p) {
-			p.close(now)
-			p.RenewedAt = now
+			s.renew(p, now)
 		}
 	}
 	s.moveEnds(now)
@@ -87,8 +101,15 @@ func (s *Subscription) SetOwnDate(p *Periods, now, date time.Time) {
 // RenewAlone closes the period of one account at now, and gives it a date.
 func (s *Subscription) RenewAlone(p *Periods, now, date time.Time) {
 	s.SetOwnDate(p, now, date)
-	p.close(now)
-	p.RenewedAt = now
+	s.renew(p, now)
+}
+
+// renew closes the running period, unless it has begun in the same second.
+func (s *Subscription) renew(p *Periods, now time.Time) {
+	if s.IsVersion16 || p.start.Unix() != now.Unix() {
+		p.close(now)
+		p.RenewedAt = now
+	}
 }
 
 func (p *Periods) close(at time.Time) {
@@ -96,6 +117,7 @@ func (p *Periods) close(at time.Time) {
 		p.Invoices = append(p.Invoices, Invoice{End: at, Charged: p.Charged})
 	}
 	p.Charged = 0
+	p.start = at
 }
 
 func (s *Subscription) moveEnds(now time.Time) {
@@ -105,9 +127,9 @@ func (s *Subscription) moveEnds(now time.Time) {
 }
 
 // forgetRepeatedDates drops the dates that equal the customer's, because those are no account's own.
-func (s *Subscription) forgetRepeatedDates() {
+func (s *Subscription) forgetRepeatedDates(alsoOfYears bool) {
 	for _, p := range s.accounts {
-		if s.isFollowedBy(p) {
+		if s.isFollowedBy(p) && (p.months == 1 || alsoOfYears) {
 			p.own = time.Time{}
 		}
 	}
@@ -127,7 +149,17 @@ func (s *Subscription) isFollowedBy(p *Periods) bool {
 	}
 	const dayAndTime = "02 15:04:05"
 	isSameMonth := int(p.own.Month()-date.Month())%p.months == 0
-	return isSameMonth && p.own.Format(dayAndTime) == date.Format(dayAndTime)
+	seconds := 59
+	if s.IsVersion16 {
+		seconds = 0
+	}
+	for apart := -seconds; apart <= seconds; apart++ {
+		shifted := p.own.Add(time.Duration(apart) * time.Second)
+		if shifted.Equal(date) || isSameMonth && shifted.Format(dayAndTime) == date.Format(dayAndTime) {
+			return true
+		}
+	}
+	return false
 }
 
 // nextBoundary returns the first start of a period after now, by trying one after the other.

@@ -18,6 +18,7 @@
 //	rules.go        its rule file, and the keys of its accounts
 //	billing.go      the billing system: custom limits, anchors, renewals, top-ups, edits of rules
 //	imports.go      its imports of plans, balances and usage
+//	purchases.go    its commands when customers buy, downgrade or cancel
 //	customers.go    the kinds of customers, and how they sign up; erasure.go has how they leave
 //	requests.go     reservations and checks; settlements.go has their actual costs, and holds.go their estimates
 //	subscribers.go  customers with several accounts, and the check of the periods that these share

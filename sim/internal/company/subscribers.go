@@ -28,6 +28,8 @@ type subscribed struct {
 	key    quota.Key
 	months int
 	zone   string
+	// booked is the sum of its entries.
+	booked quota.Tokens
 	// periods is nil until the books have a time.
 	periods *bookkeeper.Periods
 }
@@ -119,6 +121,7 @@ func (c *Company) isChecked(s *subscriber) bool {
 	if s.isAbandoned || c.books().Now() == 0 {
 		return false
 	}
+	s.books.IsVersion16 = !c.followsCommands()
 	for _, a := range s.accounts {
 		if a.periods == nil {
 			a.periods = s.books.Open(unixTime(c.books().Now()), a.months, c.audit.zone(a.zone))
@@ -139,6 +142,8 @@ func (c *Company) noteSubscription(change *budget.Change) {
 			return
 		}
 		now := unixTime(c.books().Now())
+		year := s.accounts[yearlyBudget]
+		year.periods.IsUsed = year.booked > 0 || len(c.books().Usage(year.key).Customer.Closed) > 0
 		date := dateOf(rules.Anchor{Date: *change.Anchor, Time: change.AnchorTime})
 		switch renews := change.Renewal != ""; {
 		case i == mainProduct && renews:
@@ -150,6 +155,15 @@ func (c *Company) noteSubscription(change *budget.Change) {
 			s.books.RenewAlone(s.accounts[i].periods, now, date)
 		default:
 			s.books.SetOwnDate(s.accounts[i].periods, now, date)
+		}
+	}
+}
+
+// noteSubscribedCost adds a booked amount to its account, if that is a subscriber's.
+func (c *Company) noteSubscribedCost(key quota.Key, net quota.Tokens) {
+	for _, s := range c.subscribers {
+		if i := slices.IndexFunc(s.accounts, func(a *subscribed) bool { return a.key == key }); i >= 0 {
+			s.accounts[i].booked += net
 		}
 	}
 }

@@ -43,6 +43,7 @@ type customerState struct {
 	// imported is the usage that was imported into the running period.
 	imported int64
 	plan     planState
+	command  command
 	line     lineState
 	holds    holdState
 	lateUsage
@@ -76,6 +77,7 @@ func (a *Auditor) Step(name string, s Step) {
 	c.followRetention(&s)
 	ended := a.checkPeriods(c, &s)
 	c.beginLine(&s, ended)
+	a.followCommand(c, &s)
 	a.checkAmounts(c, &s, ended)
 	a.checkLine(c, &s)
 	a.checkHeld(c, &s)
@@ -188,7 +190,7 @@ func (a *Auditor) checkSuccession(c *customerState, s *Step, ended []Period) {
 		if s.After.Running.Start != was.Start && was.Start != 0 && c.isInUse() {
 			a.fail("Tile", c, "the running period has changed its start: %+v has become %+v", was, s.After.Running)
 		}
-		if s.Order.Renews && was.Start != 0 && was.Start < s.Now && s.After.Running.Start != s.Now {
+		if s.Order.Renews && was.Start != 0 && was.Start < s.Now && !s.hasJustBegun() {
 			a.fail("Tile", c, "the renewal %s has closed no period", s.Order.ID)
 		}
 		return
@@ -202,6 +204,9 @@ func (a *Auditor) checkSuccession(c *customerState, s *Step, ended []Period) {
 	}
 	for i, p := range ended {
 		renewed := s.Order.Renews && p.End == s.Now
+		if renewed && !s.IsVersion16 && p.Start/oneSecond == p.End/oneSecond {
+			a.fail("Tile", c, "the period %+v begins in the same second as the next one", p)
+		}
 		if i > 0 && p.Charged != 0 {
 			a.fail("Bill", c, "the period %+v has charges, but never ran", p)
 		}
@@ -209,6 +214,12 @@ func (a *Auditor) checkSuccession(c *customerState, s *Step, ended []Period) {
 			a.fail("Tile", c, "the period %+v ends where its calendar has no boundary", p)
 		}
 	}
+}
+
+// hasJustBegun reports whether the running period is too new for a renewal to close it.
+func (s *Step) hasJustBegun() bool {
+	start := s.After.Running.Start
+	return start == s.Now || !s.IsVersion16 && start/oneSecond == s.Now/oneSecond
 }
 
 func isBoundary(c *Calendar, at int64) bool { return c != nil && c.next(at-1) == at }

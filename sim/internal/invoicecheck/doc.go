@@ -14,7 +14,8 @@
 //	Keep    A closed period with an amount stays in the export for 100 days.
 //	Fund    A balance is top-ups, less what it has paid, plus what came back. An id counts once.
 //	Line    A period's charges are included as far as a book-keeper can seat them. The balance pays the rest while it
-//	        lasts, and only then is there overage. The period has the name of its plan.
+//	        lasts, and only then is there overage. The period has the name of its plan. A call that outlasts its
+//	        plan is included only as late usage.
 //	Hold    An estimate is held until it is released or expires, and reaches no period. It waits for no region
 //	        but its own.
 //	Late    Late usage first uses, once, what its own periods had left. That part takes neither quota nor balance, and
@@ -22,6 +23,7 @@
 //	Tell    Each end of a period, each threshold and each refusal has one event, whose name survives a restore.
 //	        A threshold waits until the plan is known.
 //	Plan    An import sets a plan that no request has named, and no other. No older request replaces it.
+//	        For an hour after a command, no request restores the plan that it has replaced.
 //
 // A Reconciler sees each request and each settlement as well, and so checks the whole path from an agent to the export:
 //

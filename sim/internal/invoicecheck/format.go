@@ -76,6 +76,7 @@ func (p Period) String() string {
 	f.amount("included", p.Included)
 	f.amount("overage", p.Overage)
 	f.add(p.Plan != "", "plan %s", p.Plan)
+	f.add(p.OveragePlan != "", "overage under %s", p.OveragePlan)
 	f.amount("unplaced", p.Unplaced)
 	f.add(p.Shortened, "shortened")
 	return f.text()

@@ -15,7 +15,7 @@ import (
 
 const (
 	// firstHour is how long a plan may linger into a period without becoming the period's plan.
-	firstHour = 3600 * 1_000_000
+	firstHour = 3600 * oneSecond
 	// keptLimits is the number of limits in a period that the books keep apart. Beyond it, they assume higher ones.
 	keptLimits = 4
 )
@@ -42,6 +42,8 @@ type runningLine struct {
 	namedAt map[int64]int64
 	// limits are those under which some usage may have been served.
 	limits []int64
+	// outlasting is the most that has outlasted a larger plan, and so cannot use the period's own limit.
+	outlasting int64
 	// excessAtReset is the overage that resets have taken out of the usage. A later payment of it lowers no usage.
 	excessAtReset int64
 }
@@ -140,7 +142,7 @@ func (a *Auditor) checkLine(c *customerState, s *Step) {
 	c.line.entitlements[p.Start] = bounds{entitlement.least, max(entitlement.most, c.line.most.Entitlement(highest))}
 
 	covered := c.coveredIn(p.Start)
-	least := min(p.Charged, entitlement.least+covered.least)
+	least := min(p.Charged-c.line.outlasting, entitlement.least+covered.least)
 	most := min(p.Charged, entitlement.most+covered.most)
 	if p.Included < least || p.Included > most {
 		a.fail("Line", c, "after %+v and %+v the period %+v should include %v to %v",
@@ -152,6 +154,7 @@ func (a *Auditor) checkLine(c *customerState, s *Step) {
 		a.fail("Line", c, "the balance should pay %v of the period %+v, and keep %v instead of %v",
 			tokens(restated.Paid), p, tokens(restated.Balance), tokens(s.After.Balance))
 	}
+	a.checkOveragePlan(c, s)
 	named, isKnown := s.Plans[p.Plan]
 	if s.HasPlans && p.Charged > 0 && (!isKnown || named < plan.least || named > plan.most) {
 		a.fail("Line", c, "the period %+v has the plan %q of %v, and should have one of %v to %v",
@@ -164,9 +167,15 @@ func (c *customerState) seatCharges(s *Step) {
 	l := &c.line
 	start := s.After.Running.Start
 	for _, charge := range s.Charges {
+		if s.mayOutlast(charge) && (charge.Plan == s.largestPlan() || s.SmallerPlanMayLead) {
+			l.outlasting += charge.Net
+		}
+		if c.outlasts(s, charge) {
+			continue
+		}
 		l.largestNamed = max(l.largestNamed, charge.Plan)
 		at := max(charge.Made, charge.Latest)
-		if charge.Net >= 0 && at >= start+firstHour && !s.After.Uncounted {
+		if charge.Net >= 0 && at >= start+firstHour && !s.After.Uncounted && !c.command.mayOverrule(charge) {
 			l.notePlan(charge.Plan, at)
 		}
 		if charge.Net <= 0 {
@@ -206,12 +215,15 @@ func (l *lineState) largestSince(since int64) (largest int64) {
 	return largest
 }
 
+// largestPlan returns the limit of the largest plan. It requires HasPlans.
+func (s *Step) largestPlan() int64 { return slices.Max(slices.Collect(maps.Values(s.Plans))) }
+
 // planOf returns the range of the limit of the period's plan. Reconciler.checkPlan has verified the present one.
 func (l *lineState) planOf(s *Step) bounds {
 	if !s.HasPlans {
 		return bounds{s.Terms.Rule, s.Terms.Rule}
 	}
-	present := bounds{s.Terms.Rule, slices.Max(slices.Collect(maps.Values(s.Plans)))}
+	present := bounds{s.Terms.Rule, s.largestPlan()}
 	if s.After.ByPlan {
 		present = bounds{s.After.Running.Limit, s.After.Running.Limit}
 	}

@@ -32,6 +32,8 @@ func (a *Auditor) checkPlan(c *customerState, s *Step) {
 	}
 	hasRequests := len(s.Charges) > 0 || s.Denied > 0
 	switch {
+	case s.CommandedPlan != 0 && !s.After.Uncounted:
+		p.source = requested
 	case s.ImportedPlan == 0:
 	case hasRequests: // the order within the step is unknown
 		p.source = uncertain

@@ -71,6 +71,12 @@ func (cust *Customer) Ask(at int64, plan int) {
 	cust.notePlan(limit)
 }
 
+// Command records a committed command that sets one of the plans of Offer.
+func (cust *Customer) Command(now int64, plan int) {
+	cust.Ask(now, plan)
+	cust.command = command{plan: cust.plans[plan], at: now}
+}
+
 // HasPlan reports whether a booked request has chosen a plan.
 func (cust *Customer) HasPlan() bool { return cust.newest != 0 }
 

@@ -93,7 +93,7 @@ func toCustomerPeriod(m *quoratev1.CustomerPeriod) *customerPeriod {
 		Charged: quota.TotalOfFloat(m.GetCharged()), FromBalance: quota.TotalOfFloat(m.GetFromBalance()),
 		AwayAtStart: show.NotNull(m.GetAwayAtStart()), AwayAtEnd: show.NotNull(m.GetAwayAtEnd()),
 		Shortened: m.GetShortened(), Corrections: toCorrections(m.GetCorrections()),
-		Statement: statementOf(m.GetPlan(), m.Included, m.Overage),
+		Statement: statementOf(m.GetPlan(), m.GetOveragePlan(), m.Included, m.Overage),
 	}
 	if m.ClosingBalance != nil {
 		p.ClosingBalance = new(fromRequests(m.GetClosingBalance()))

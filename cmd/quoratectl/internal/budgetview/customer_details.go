@@ -72,6 +72,7 @@ type customerEdit struct {
 	TopUpID   string      `json:"top_up_id"`
 	TopUp     show.Tokens `json:"top_up"`
 	RenewalID string      `json:"renewal_id"`
+	Plan      string      `json:"plan"`
 }
 
 func ToCustomerDetails(a *quoratev1.GetCustomerResponse) CustomerDetails {
@@ -97,7 +98,7 @@ func ToCustomerDetails(a *quoratev1.GetCustomerResponse) CustomerDetails {
 	for _, m := range a.GetEdits() {
 		d.Edits = append(d.Edits, customerEdit{
 			show.ToTime(m.GetTime()), m.GetWho(), m.GetReason(), m.OwnLimit, m.GetAnchor(),
-			m.GetTopUpId(), fromRequests(m.GetTopUp()), m.GetRenewalId(),
+			m.GetTopUpId(), fromRequests(m.GetTopUp()), m.GetRenewalId(), m.GetPlan(),
 		})
 	}
 	return d
@@ -142,7 +143,7 @@ func (d CustomerDetails) Draw(w io.Writer) error {
 		periods = append(periods, withRemarks([]string{
 			show.TimeText(p.Start) + " to " + show.TimeText(p.End),
 			p.Plan, p.Limit.String(), p.Charged.String(), optional(p.Included), p.FromBalance.String(),
-			optional(p.Overage), strings.Join(p.AwayAtEnd, ", "),
+			optional(p.Overage) + p.underOtherPlan(), strings.Join(p.AwayAtEnd, ", "),
 		}, p.Shortened, p.Corrections))
 	}
 	edits := [][]string{{"CHANGED", "BY", "LIMIT", "ANCHOR", "TOP-UP", "REASON"}}
@@ -150,6 +151,9 @@ func (d CustomerDetails) Draw(w io.Writer) error {
 		topUp := ""
 		if e.TopUpID != "" {
 			topUp = fmt.Sprintf("%s (%s)", e.TopUp, e.TopUpID)
+		}
+		if e.Plan != "" {
+			e.Reason = strings.TrimSuffix("plan "+e.Plan+": "+e.Reason, ": ")
 		}
 		if e.RenewalID != "" {
 			e.Reason = strings.TrimSuffix("renewal "+e.RenewalID+": "+e.Reason, ": ")

@@ -42,6 +42,8 @@ type Event struct {
 	Statement
 	// Account is as in the usage export.
 	Account string `json:"account"`
+	// Meter is set at the end of a meter's period.
+	Meter bool `json:"meter"`
 }
 
 func ToEvent(m *quoratev1.CustomerEvent) Event {
@@ -52,7 +54,7 @@ func ToEvent(m *quoratev1.CustomerEvent) Event {
 		fromRequests(m.GetBalance()),
 		fromRequests(m.GetNeeded()), m.GetShortened(), fromRequests(m.GetCorrected()),
 		fromRequests(m.GetCorrectedToBalance()), fromRequests(m.GetImported()),
-		statementOf(m.GetPlan(), m.Included, m.Overage), m.GetAccount(),
+		statementOf(m.GetPlan(), m.GetOveragePlan(), m.Included, m.Overage), m.GetAccount(), m.GetMeter(),
 	}
 }
 
@@ -68,8 +70,10 @@ func (e Event) cells() []string {
 	case e.Shortened:
 		summary += ", shortened"
 	}
-	if e.hasOverage() {
-		summary += ", overage " + e.Overage.String()
+	if e.Meter {
+		summary += ", meter"
+	} else if e.hasOverage() {
+		summary += ", overage " + e.Overage.String() + e.underOtherPlan()
 	}
 	return []string{e.ID, show.TimeText(e.Time), e.Domain, Customer{Keys: e.Keys, Budget: e.Budget}.Name(), summary,
 		e.chargedText(), e.Limit.String(), e.Balance.String()}

@@ -1,6 +1,7 @@
 package budgetview
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/show"
@@ -17,6 +18,8 @@ type Statement struct {
 	// Included and Overage are nil if the period has no statement.
 	Included *show.Tokens `json:"included,omitempty"`
 	Overage  *quota.Total `json:"overage,omitempty"`
+	// OveragePlan is the plan whose price applies to Overage.
+	OveragePlan string `json:"overage_plan"`
 }
 
 func statementOfUsage(m *quoratev1.BudgetUsage) Statement {
@@ -24,18 +27,27 @@ func statementOfUsage(m *quoratev1.BudgetUsage) Statement {
 	if !hasStatement {
 		return Statement{}
 	}
-	return Statement{m.GetPlan(), new(show.Tokens(m.GetIncludedMicrotokens())), &overage}
+	overagePlan := cmp.Or(m.GetOveragePlan(), m.GetPlan()) // a leader of 0.14.0 sends none
+	return Statement{m.GetPlan(), new(show.Tokens(m.GetIncludedMicrotokens())), &overage, overagePlan}
 }
 
 // statementOf converts the fields of a period or an event.
-func statementOf(plan string, included, overage *float64) Statement {
+func statementOf(plan, overagePlan string, included, overage *float64) Statement {
 	if included == nil || overage == nil {
 		return Statement{}
 	}
-	return Statement{plan, new(fromRequests(*included)), new(quota.TotalOfFloat(*overage))}
+	return Statement{plan, new(fromRequests(*included)), new(quota.TotalOfFloat(*overage)), cmp.Or(overagePlan, plan)}
 }
 
 func (s Statement) hasOverage() bool { return s.Overage != nil && !s.Overage.IsZero() }
+
+// underOtherPlan returns a text like " under scale" if the overage has the price of another plan than the period's.
+func (s Statement) underOtherPlan() string {
+	if s.OveragePlan == s.Plan {
+		return ""
+	}
+	return " under " + s.OveragePlan
+}
 
 // summary returns a text like "plan pro, 100000 included, 7000 overage". It has the amounts only if there is overage.
 func (s Statement) summary() string {
@@ -44,7 +56,7 @@ func (s Statement) summary() string {
 		parts = append(parts, "plan "+s.Plan)
 	}
 	if s.hasOverage() {
-		parts = append(parts, s.Included.String()+" included", s.Overage.String()+" overage")
+		parts = append(parts, s.Included.String()+" included", s.Overage.String()+" overage"+s.underOtherPlan())
 	}
 	return strings.Join(parts, ", ")
 }

@@ -1,6 +1,7 @@
 package customerlist
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"regexp"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/cmd/quoratectl/internal/sheet"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules/typed"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -41,6 +43,14 @@ func setLimit(row *quoratev1.CustomerRow, c sheet.Cell) error {
 			c, ruleKeyword, uint32(math.MaxUint32))
 	}
 	row.Limit = new(uint32(n))
+	return WithUnitAdvice(err)
+}
+
+// WithUnitAdvice adds to the error for a limit or an amount that is too large how to count in larger units.
+func WithUnitAdvice(err error) error {
+	if errors.Is(err, sheet.ErrTooLarge) {
+		return fmt.Errorf("%w; %s", err, quota.LargerUnits)
+	}
 	return err
 }
 

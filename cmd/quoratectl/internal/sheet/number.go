@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"regexp"
@@ -130,6 +131,9 @@ func (n Numbers) Ambiguous(c Cell, isInteger bool) bool {
 	return err != nil
 }
 
+// ErrTooLarge means that a number exceeds its limit.
+var ErrTooLarge = errors.New("too large")
+
 // Whole parses a cell as an integer from 0 to limit: 20000, 20,000, 20 000 or 20000.0.
 func (n Numbers) Whole(c Cell, limit uint64) (uint64, error) {
 	text, err := n.read(c, true)
@@ -141,7 +145,7 @@ func (n Numbers) Whole(c Cell, limit uint64) (uint64, error) {
 	}
 	number, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || number > limit {
-		return 0, fmt.Errorf("%s is too large: the maximum is %d", c, limit)
+		return 0, fmt.Errorf("%s is %w: the maximum is %d", c, ErrTooLarge, limit)
 	}
 	return number, nil
 }
@@ -157,7 +161,7 @@ func (n Numbers) Amount(c Cell, limit uint64) (float64, error) {
 	}
 	number, err := strconv.ParseFloat(text, 64)
 	if err != nil || math.Abs(number) > float64(limit) {
-		return 0, fmt.Errorf("%s is too large: the maximum is %d", c, limit)
+		return 0, fmt.Errorf("%s is %w: the maximum is %d", c, ErrTooLarge, limit)
 	}
 	return number, nil
 }
