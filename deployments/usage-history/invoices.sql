@@ -11,12 +11,15 @@ SELECT bool_or(coalesce(budget, '') = :'budget') IS FALSE AS is_unknown FROM exp
 
 WITH closed AS (
     SELECT account, coalesce(period_start, '-infinity')::timestamptz AS period_start, period_end::timestamptz,
-        coalesce(:"key", '') AS customer, coalesce(plan, '') AS plan, overage::numeric
+        coalesce(:"key", '') AS customer, coalesce(overage_plan, '') AS plan, overage::numeric,
+        -- If two periods have one start, the longer one has the usage, and the table has room only for that.
+        row_number() OVER (PARTITION BY account, period_start ORDER BY period_end DESC) > 1 AS repeats_start
     FROM export
     WHERE closed::boolean AND coalesce(budget, '') = :'budget' AND period_end::timestamptz > :'since'
 ), due AS (
     SELECT c.*, round(c.overage * price, 2) AS amount, CASE
         WHEN c.overage IS NULL THEN 'skipped: the period has no statement'
+        WHEN repeats_start THEN 'skipped: another period has the same start'
         WHEN i.account IS NOT NULL THEN 'skipped: the period was invoiced with another end'
         WHEN price IS NULL THEN 'skipped: quorate.prices lacks the plan'
     END AS problem

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -202,9 +203,21 @@ func (co *company) playPeriod(t *testing.T, isFirst bool, play incident) {
 	})
 }
 
+// overagePlan returns the plan whose price applies. The export's word counts if several plans can have overage.
+func (c *customer) overagePlan(exported string, overage int) plan {
+	candidates, outlasting := c.outlasted()
+	if overage == 0 || outlasting == 0 {
+		return c.periodPlan()
+	}
+	if c.books.charged-outlasting > c.periodLimit() {
+		candidates = append(candidates, c.periodPlan())
+	}
+	return candidates[max(0, slices.IndexFunc(candidates, func(p plan) bool { return p.name == exported }))]
+}
+
 // audit compares a period's row of the export and its invoice line with the books, and closes the period in them.
 func (c *customer) audit(t *testing.T, row map[string]string, line string) {
-	least, most := c.books.included(c.periodLimit())
+	least, most := c.included()
 	included, _ := strconv.Atoi(row["included"]) // the comparison below has the text
 	included = max(least, min(included, most))
 	if least == most {
@@ -216,14 +229,15 @@ func (c *customer) audit(t *testing.T, row map[string]string, line string) {
 	paid := c.books.paid(included)
 	overage := c.books.charged - included - paid
 	c.books.credit -= paid
-	cents := overage * p.cents
+	priced := c.overagePlan(row["overage_plan"], overage)
+	cents := overage * priced.cents
 
-	have := []string{row["charged"], row["included"], row["from_balance"], row["closing_balance"]}
+	have := []string{row["charged"], row["included"], row["from_balance"], row["closing_balance"], row["plan"]}
 	have = append(have, strings.Split(line, "|")[2:]...)
-	want := fmt.Sprintf("%d %d %d %d %s %d %d.%02d",
-		c.books.charged, included, paid, c.books.credit, p.name, overage, cents/100, cents%100)
+	want := fmt.Sprintf("%d %d %d %d %s %s %d %d.%02d",
+		c.books.charged, included, paid, c.books.credit, p.name, priced.name, overage, cents/100, cents%100)
 	if strings.Join(have, " ") != want {
-		t.Errorf("%s: charged, included, from_balance, balance, plan, overage and amount are %v, want [%s]\n%+v\n%s",
+		t.Errorf("%s: charged, included, from_balance, balance, plans, overage and amount are %v, want [%s]\n%+v\n%s",
 			c.name, have, want, c.books, strings.Join(c.history, "\n"))
 	}
 	if cents > 0 {

@@ -29,10 +29,8 @@ type customer struct {
 	name string
 	rng  *rand.Rand
 	// plan is the index of the customer's plan. largestNamed is that of the largest one that a request or `set` has
-	// named in the running period. An import does not count, because it can be a mistake.
+	// named in the running period, or that `set` has replaced.
 	plan, largestNamed int
-	// settledPlans are those of the calls that were settled in the running period.
-	settledPlans []int
 	// customLimit is 0 if there is none. highestCustom is the highest that the customer has had.
 	customLimit, highestCustom int
 	running                    []reservation
@@ -49,8 +47,8 @@ func (c *customer) book(t *testing.T) { c.flush(t, c.domain, c.key, c.name) }
 
 func (c *customer) setPlan(t *testing.T, plan int) {
 	c.book(t)
+	c.largestNamed = max(c.largestNamed, c.plan, plan)
 	c.plan = plan
-	c.largestNamed = max(c.largestNamed, plan)
 	c.post(t, c.api+"/v1/customers/set", fields{
 		"domain": c.domain, "keys": fields{c.key: c.name, "plan": c.plans[plan].name},
 	})
@@ -59,16 +57,23 @@ func (c *customer) setPlan(t *testing.T, plan int) {
 // limit returns the limit of a request.
 func (c *customer) limit() int { return cmp.Or(c.customLimit, c.plans[c.plan].included) }
 
-// periodPlan also counts the plan of a call from before a downgrade, if the costs exceed its size. Such a period is a
-// renewed one, and so is within its first hour.
-func (c *customer) periodPlan() plan {
-	largest := max(c.largestNamed, c.plan)
-	for _, settled := range c.settledPlans {
-		if c.books.charged > c.plans[settled].included {
-			largest = max(largest, settled)
+func (c *customer) periodPlan() plan { return c.plans[max(c.largestNamed, c.plan)] }
+
+// outlasted returns the plans that are larger than the period's and have calls in it, and the cost of those calls.
+func (c *customer) outlasted() (plans []plan, cost int) {
+	for _, call := range c.books.outlasting {
+		if p := c.plans[call.plan]; p.included > c.periodPlan().included {
+			plans = append(plans, p)
+			cost += call.cost
 		}
 	}
-	return c.plans[largest]
+	return plans, cost
+}
+
+// included returns the bounds of what the running period includes.
+func (c *customer) included() (least, most int) {
+	_, outlasting := c.outlasted()
+	return c.books.included(c.periodLimit(), outlasting)
 }
 
 func (c *customer) periodLimit() int { return cmp.Or(c.customLimit, c.periodPlan().included) }
@@ -86,8 +91,7 @@ func (c *customer) playPeriod(t *testing.T, isFirst bool) {
 	for actions := c.rng.IntN(12); actions > 0 || len(earlier) > 0; {
 		if c.rng.IntN(actions+len(earlier)) < len(earlier) {
 			c.book(t)
-			c.settle(t, earlier[0])
-			c.books.mayBeLate += earlier[0].cost
+			c.settleLate(t, earlier[0])
 			c.book(t)
 			earlier = earlier[1:]
 			continue
@@ -181,7 +185,6 @@ func (c *customer) reserve(t *testing.T) {
 
 func (c *customer) settle(t *testing.T, call reservation) {
 	c.post(t, call.agent+"/v1/settle", fields{"reservation": call.id, "actual": call.cost})
-	c.settledPlans = append(c.settledPlans, call.plan)
 	planLimit := c.plans[call.plan].included
 	least := tokens{call.cost, cmp.Or(c.customLimit, planLimit)}
 	most := least
@@ -190,6 +193,21 @@ func (c *customer) settle(t *testing.T, call reservation) {
 	}
 	c.books.calls = append(c.books.calls, servedCall{least, most})
 	c.books.charged += call.cost
+}
+
+// settleLate settles a call of the period before. One that has outlasted its plan does not get that plan's size again.
+func (c *customer) settleLate(t *testing.T, call reservation) {
+	c.settle(t, call)
+	c.books.mayBeLate += call.cost
+	served := &c.books.calls[len(c.books.calls)-1]
+	if call.plan != c.plan {
+		served.least = tokens{}
+	}
+	if call.plan > c.plan {
+		served.most = tokens{}
+		c.books.outlasting = append(c.books.outlasting, call)
+		c.count("outlasting")
+	}
 }
 
 func (c *customer) topUp(t *testing.T, amount int) {
@@ -202,7 +220,7 @@ func (c *customer) chargeBack(t *testing.T, amount int) {
 	c.book(t)
 	missing := int(c.order(t, "top-up", fields{"amount": -amount, "id": c.nextID()}).Missing)
 	lacks := func(included int) int { return max(0, amount-c.books.credit+c.books.paid(included)) }
-	least, most := c.books.included(c.periodLimit())
+	least, most := c.included()
 	if missing < lacks(most) || missing > lacks(least) {
 		t.Errorf("%s: %d of %d are missing, want %d to %d\n%+v", c.name, missing, amount, lacks(most), lacks(least), c.books)
 	}
@@ -230,5 +248,4 @@ func (c *customer) beginPeriod(t *testing.T) {
 		c.count("downgraded")
 	}
 	c.largestNamed = c.plan
-	c.settledPlans = nil
 }

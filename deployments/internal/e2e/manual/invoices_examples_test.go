@@ -112,6 +112,12 @@ var examples = map[string]example{
 		b.ctl("limits reset ORG plan=pro")
 		b.call("pro", 110_000)
 	}},
+	"outlasting": {"pro 90000 0 0; free 10000 0 20000; 0", func(b *buyer) {
+		b.call("pro", 90_000)
+		reservation := b.reserve("pro", 30_000)
+		b.ctl("customers renew ORG plan=free --id cancel")
+		b.settle(reservation, 30_000)
+	}},
 	"across": {"pro 1000 0 0; pro 300 0 0; 0", func(b *buyer) {
 		b.call("pro", 1000)
 		reservation := b.reserve("pro", 5000)
@@ -175,7 +181,10 @@ func TestInvoicesOfTheWorkedExamples(t *testing.T) {
 		org := row["org"]
 		exported[org] += fmt.Sprintf("%s %s %s %s; ", row["plan"], row["included"], row["from_balance"], row["overage"])
 		balances[org] = row["closing_balance"]
-		due = append(due, fmt.Sprintf("%s|%s|%s|%[3]s.00\n", org, row["plan"], row["overage"]))
+		due = append(due, fmt.Sprintf("%s|%s|%s|%[3]s.00\n", org, row["overage_plan"], row["overage"]))
+		if org == "outlasting" && row["overage_plan"] != "pro" {
+			t.Errorf("the job has the price of %q, want that of Pro", row["overage_plan"])
+		}
 	}
 	announced := map[string]string{}
 	var list struct {

@@ -11,6 +11,8 @@ type books struct {
 	// mayBeLate is the cost of the calls that began in the period before. If their region has been unavailable lately,
 	// what that period had left can include them, which is at most leftBefore.
 	mayBeLate, leftBefore int
+	// outlasting are those of them whose plan was larger than the customer's when they were settled.
+	outlasting []reservation
 }
 
 // servedCall has the least that the customer is promised, and the most that doubt may give them. They differ if the
@@ -19,15 +21,16 @@ type servedCall struct{ least, most tokens }
 
 type tokens struct{ count, limit int }
 
-// included returns the bounds of what the period includes.
-func (b *books) included(periodLimit int) (least, most int) {
+// included returns the bounds of what the period includes. outlasting is the cost that only the period before can.
+func (b *books) included(periodLimit, outlasting int) (least, most int) {
 	var promised, possible []tokens
 	for _, call := range b.calls {
 		promised = append(promised, call.least)
 		possible = append(possible, call.most)
 	}
-	most = min(b.charged, b.seat(possible, periodLimit)+min(b.mayBeLate, b.leftBefore))
-	return b.seat(promised, periodLimit), most
+	own := b.charged - outlasting
+	most = min(b.charged, min(own, b.seat(possible, periodLimit))+min(b.mayBeLate, b.leftBefore))
+	return min(own, b.seat(promised, periodLimit)), most
 }
 
 func (b *books) seat(all []tokens, periodLimit int) (seated int) {

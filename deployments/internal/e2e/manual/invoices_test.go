@@ -13,7 +13,7 @@ import (
 
 const (
 	// exportHeader has the columns that the job reads, and a key whose name is SQL.
-	exportHeader = `org,account,budget,period_start,period_end,closed,plan,overage,` +
+	exportHeader = `org,account,budget,period_start,period_end,closed,overage_plan,overage,` +
 		`""" text); DROP TABLE invoices; --"` + "\n"
 	january = "2026-01-01T00:00:00Z,2026-02-01T00:00:00Z"
 )
@@ -48,6 +48,13 @@ ann,m,,` + january + `,true,,999,`},
 		arguments: "-v budget=", want: "di|02-01||4|4.00\n",
 	},
 	{
+		name: "two periods with one start", rows: `
+fay,f,tokens,2026-01-01T00:00:00Z,2026-01-01T00:00:00Z,true,pro,0,
+fay,f,tokens,` + january + `,true,pro,100,
+gus,g,tokens,` + january + `,true,pro,200,`,
+		want: "fay|01-01|pro|0|skipped: another period has the same start\nfay|02-01|pro|100|1.00\ngus|02-01|pro|200|2.00\n",
+	},
+	{
 		name: "a key stays text", rows: "\"x\x1b[2J\u009b|0\nann'); --\",e,tokens," + january + ",true,pro,0,",
 		want: "x?[2J??0?ann'); --|02-01|pro|0|0.00\n",
 	},
@@ -69,7 +76,7 @@ func TestInvoicesOverSeveralNights(t *testing.T) {
 			t.Errorf("%s: have %q, %v; want %q", night.name, have, err, night.want)
 		}
 	}
-	if have, want := in.query(t, "SELECT count(*), sum(amount) FROM quorate.invoices"), "4|10.13\n"; have != want {
+	if have, want := in.query(t, "SELECT count(*), sum(amount) FROM quorate.invoices"), "6|13.13\n"; have != want {
 		t.Errorf("the table has %q, want %q", have, want)
 	}
 	_, err := in.job(t, exportHeader+"ann,a,calls,"+january+",true,pro,1,")

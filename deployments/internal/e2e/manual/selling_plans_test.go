@@ -85,9 +85,10 @@ func checkInvoices(t *testing.T, dir string) {
 		{"globex", "second", 100_000, 0, 0},
 		{"hooli", "first", 250_000, 0, 0},
 		{"initech", "first", 10_000, 7000, 0},
+		{"umbrella", "first", 10_000, 0, 0},
 	} {
 		received := ""
-		if c.org != "hooli" { // who has made no call
+		if c.org != "hooli" && c.org != "umbrella" { // who have made no call
 			received = harness.Read(t, filepath.Join(dir, fmt.Sprintf("sk-%s.%s.received", c.org, c.month)))
 		}
 		overage := 0
