@@ -259,7 +259,11 @@ const chargeBatch = 100
 // failed script is unknown. Charge the same again then: too much is the safe side.
 func (s *Store) Charge(ctx context.Context, incarnation string, charges []bucket.Charge) error {
 	for _, c := range charges {
-		if err := errors.Join(bucket.ValidAmount(c.Tokens), c.Standing.Valid()); err != nil {
+		amount := c.Tokens
+		if c.Ceiling.At != 0 {
+			amount = max(amount, -amount) // it may be a refund
+		}
+		if err := errors.Join(bucket.ValidAmount(amount), c.Standing.Valid()); err != nil {
 			return fmt.Errorf("charge %q: %w", c.Key, err)
 		}
 	}
