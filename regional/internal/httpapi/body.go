@@ -42,6 +42,21 @@ func readBody(r *http.Request) (body []byte, kind string, err error) {
 	return body, kind, nil
 }
 
+// maxDiscardedBytes bounds what discardBody reads.
+const maxDiscardedBytes = 16 << 20
+
+// discardBody reads a body that means nothing. net/http notices only afterwards that a caller has left, and the check
+// of such a caller must not be billed.
+func discardBody(r *http.Request) error {
+	if r.ContentLength == 0 {
+		return nil
+	}
+	if _, err := io.Copy(io.Discard, io.LimitReader(r.Body, maxDiscardedBytes)); err != nil {
+		return fmt.Errorf("%w: read body: %w", ErrBadRequest, err)
+	}
+	return nil
+}
+
 // The fields of the JSON bodies.
 var (
 	checkFields  = []string{"domain", "descriptors", "hits", "override", "wait_ms", "reserve"}

@@ -85,6 +85,9 @@ func (cfg *Config) readCheck(r *http.Request) (q query, err error) {
 		from := cfg.sources(r)
 		q, err = parse("/v1/check", r.URL.RawQuery, from)
 		q.escapedKey = from.escapedKey
+		if err == nil {
+			err = discardBody(r)
+		}
 	}
 	switch {
 	case err != nil:
