@@ -30,6 +30,9 @@ descriptors:
   rate_limit: &budget {unit: year, requests_per_unit: 9000, quota: {algorithm: fixed_window, enforcement: local_first}}
 - {key: meter, rate_limit: {unit: year, quota: {algorithm: fixed_window, meter: true}}}
 - {key: gateway, dialect: envoyproxy, rate_limit: *budget}
+- {key: soft, dialect: envoyproxy, rate_limit: {unit: year, requests_per_unit: 9000, quota: {overage: true}}}
+- {key: credit, dialect: envoyproxy, rate_limit: {quota: {prepaid: true}}}
+- {key: plan, dialect: envoyproxy, rate_limit: {unit: year, requests_per_unit: 9000, quota: {counter: plan}}}
 - {key: hashed, hash_value: true, rate_limit: *budget}
 - {key: public, hash_value: false, rate_limit: *budget}
 - {key: api_key, rate_limit: *budget}
@@ -105,7 +108,6 @@ func TestCostsForBudgetsNeedTheToken(t *testing.T) {
 		{"api", entry("org", ""), `, "hitsAddend": 2, "quotaMode": "CHECK"`, true},
 		{"api", entry("org", ""), `, "quotaMode": "CONSUME"`, true},
 		{"api", entry("org", "") + "," + entry("org", ""), "", true},
-		{"api", entry("meter", ""), `, "hitsAddend": 2`, true},
 		{"api", entry("org", perYear), "", true},
 		{"api", entry("unknown", perYear), "", true},
 		{"all", entry("org", perMinute), "", true},
@@ -141,6 +143,31 @@ func TestCostsForBudgetsNeedTheToken(t *testing.T) {
 	withToken := metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+settlersToken)
 	if _, err := guarded.rls.ShouldRateLimit(withToken, cost); err != nil {
 		t.Errorf("gRPC with the token: have %v", err)
+	}
+}
+
+func TestCostsForARuleThatBillsNeedAProofAtAnyAgent(t *testing.T) {
+	_, start := startGuarded(t)
+	guarded, trusting, tokenless := start(settlersToken, false), start("", true), start("", false)
+	for _, key := range []string{"meter", "soft", "credit", "plan"} {
+		for _, c := range []struct {
+			reason, token string
+			agent         *running
+			hits          int
+			isRefused     bool
+		}{
+			{"no token is sent", "", guarded, 2, true},
+			{"the agent has no token", "", tokenless, 2, true},
+			{"one hit", "", tokenless, 1, false},
+			{"the token", settlersToken, guarded, 2, false},
+			{"trust_query", "", trusting, 2, false},
+		} {
+			const format = `{"domain": "api", "descriptors": [{"entries": [{"key": %q, "value": "a"}]}], "hitsAddend": %d}`
+			code, answer := c.agent.send(t, "/json", fmt.Sprintf(format, key, c.hits), c.token)
+			if code >= 500 || (code == http.StatusForbidden) != c.isRefused {
+				t.Errorf("%s, %s: have %d %s", key, c.reason, code, answer)
+			}
+		}
 	}
 }
 

@@ -21,15 +21,27 @@ var costsNames = []string{string(costsBefore), string(costsAfter)}
 func (l *Limit) CostsAfter() bool { return l.costs == costsAfter }
 
 // LateDebt is SpentDebt for a cost that is declared as spent: max_debt if there is one. Otherwise it is unlimited for a
-// budget, 0 for a sliding window, and the requests of one period for any other rate limit.
+// budget, and for a sliding window, which the whole cost leaves after one period. For any other rate limit, it is the
+// requests of one period.
 func (l *Limit) LateDebt() quota.Tokens {
 	switch {
-	case l.IsBudget() && l.MaxDebt == 0:
-		return quota.MaxTokens
-	case l.MaxDebt > 0 || l.Window > 0:
+	case l.MaxDebt > 0:
 		return l.MaxDebt
+	case l.IsBudget(), l.Window > 0:
+		return quota.MaxTokens
 	}
 	return quota.Whole(uint64(l.RequestsPerUnit))
+}
+
+// Bills reports whether the rule's usage is meant for an invoice or a balance: it has a meter, or a budget with
+// `overage`, `prepaid` or `counter`. xDS has no fields for these. It is for quorate's own use.
+func (r *Rule) Bills() bool {
+	for i := range r.Limits {
+		if l := &r.Limits[i]; l.NeverDenies() || l.prepaid || l.Counter != "" {
+			return true
+		}
+	}
+	return false
 }
 
 // costs parses the `costs` field.

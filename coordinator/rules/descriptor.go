@@ -36,7 +36,7 @@ func (b *builder) descriptor(item field, domain string, parent *node, depth int)
 		DenialLogValues: fields.Get("denial_log_values").Bool(), ShareThreshold: n.share,
 		NoOverride: b.noOverride, Metadata: metadata(fields.Get("metadata")), dialect: b.dialect(fields, b.documentDialect),
 		enforcement: b.documentEnforcement.Enforcement, costs: b.documentCosts,
-		overrideReplacesAll: b.documentReplacesAll,
+		overrideReplacesAll: b.documentReplacesAll, isUngrouped: b.documentUngrouped,
 	}
 	n.shadow = rule.Shadow
 	n.quotaMode = rule.QuotaMode

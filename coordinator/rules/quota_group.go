@@ -15,6 +15,10 @@ type QuotaGroup struct{ Backend, Model string }
 // IsZero reports whether neither a backend nor a model is named.
 func (g QuotaGroup) IsZero() bool { return g == QuotaGroup{} }
 
+// JoinsQuotaGroups is false if the rule's document has `quota_groups: false`. The rule is then an alternative of its
+// own, whichever backend its descriptor names.
+func (r *Rule) JoinsQuotaGroups() bool { return !r.isUngrouped }
+
 // QuotaGroupOf returns the group that some entries name. digests is nil, or has an element for each entry, as in the
 // results of Conceal. The group then consists of digests, so that it does not depend on which values are concealed.
 func QuotaGroupOf(entries []Entry, digests []string) (g QuotaGroup) {

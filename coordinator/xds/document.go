@@ -94,6 +94,9 @@ func read(resources []*anypb.Any, with policy) ([]document, error) {
 			return nil, fmt.Errorf("a resource is not a RateLimitConfig: %w", err)
 		}
 		doc := document{Domain: m.GetDomain(), Descriptors: convert(m.GetDescriptors(), with)}
+		if with.isUngrouped {
+			doc.Other = map[string]any{"quota_groups": false}
+		}
 		set = append(set, doc)
 		text, err := yaml.Marshal(doc)
 		if err != nil {

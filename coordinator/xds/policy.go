@@ -17,6 +17,8 @@ type policy struct {
 	algorithm, onDisconnect, onStoreFailure, enforcement, costs string // of `quota`
 
 	hashValue string // "true", "false", or "" for the cluster's default
+	// isUngrouped gives the documents `quota_groups: false`.
+	isUngrouped bool
 }
 
 // addressKeys are the keys under which Envoy sends a client's IP address or network.

@@ -33,6 +33,7 @@ type Server struct {
 // ParseServer reads the URL of a server: xds://HOST:PORT?certs=DIR&server_name=NAME&node=ID. It sets all fields but TLS.
 // The parameters algorithm, costs, enforcement, on_disconnect and on_store_failure are those of `quota`, for all its
 // limits. hash_value is that of its descriptors, in place of the default, unless they count IP addresses.
+// quota_groups is that of its documents.
 func ParseServer(text string) (Server, error) {
 	bad := func(why string) (Server, error) {
 		return Server{}, fmt.Errorf("%q %s; use xds://HOST:PORT, or xds://HOST:PORT?certs=DIR for TLS", text, why)
@@ -58,16 +59,17 @@ func ParseServer(text string) (Server, error) {
 			s.Node = values[0]
 		case key == "server_name":
 			s.Name = values[0]
+		case (key == "hash_value" || key == "quota_groups") && values[0] != "true" && values[0] != "false":
+			return Server{}, fmt.Errorf("%q: %s must be true or false, not %q", text, key, values[0])
 		case key == "hash_value":
-			if values[0] != "true" && values[0] != "false" {
-				return Server{}, fmt.Errorf("%q: hash_value must be true or false, not %q", text, values[0])
-			}
 			s.policy.hashValue = values[0]
+		case key == "quota_groups":
+			s.policy.isUngrouped = values[0] == "false"
 		case s.policy.field(key) != nil:
 			*s.policy.field(key) = values[0]
 		default:
 			return bad("has the unknown parameter " + key +
-				" (valid parameters: certs, server_name, node, hash_value, " +
+				" (valid parameters: certs, server_name, node, hash_value, quota_groups, " +
 				"algorithm, costs, enforcement, on_disconnect and on_store_failure)")
 		}
 	}

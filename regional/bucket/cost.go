@@ -11,10 +11,8 @@ import "github.com/quorate/quorate/coordinator/quota"
 //	          in a fixed window, what was spent of it. Always admitted.
 //	Settle    takes tokens down to a level of -Debt. Always admitted.
 //
-// In a sliding window, a refund frees the slots of the youngest admissions. A settlement uses as
-// many slots as are free, as if it were admitted now. So in any window, admissions minus refunds,
-// each counted when it happens, are at most the limit. A sliding window never has a debt; with a Debt, a
-// look is admitted only if a slot is free.
+// In a sliding window, a refund frees the slots of the youngest admissions. A settlement uses its slots as if it were
+// admitted now, and only a settlement may go into debt, which ends when the cost leaves the window.
 //
 // A missing record takes no refund: its bucket is full by now, or its store was lost with all
 // tokens. A bucket that is Denied or Allowed takes none either.

@@ -35,7 +35,7 @@
 //   - A take charges all its buckets or none, and gives back to all of them or none.
 //   - In any window, charges minus refunds, each counted when it happens, are at most burst +
 //     rate*window, plus Debt if asks have one. The level is never above the burst, and a take never
-//     brings it below -Debt. In a sliding window they are at most the burst.
+//     brings it below -Debt. In a sliding window, only settlements exceed the burst.
 //   - A debt (a level below zero) stays with the record when the capacity changes. The refill or a
 //     credit pays it. The record is kept until then, for at most 20 years. If the store is lost,
 //     the debt is lost. A bucket that has the whole limit converts its debt: see limit_change.go.

@@ -73,7 +73,7 @@ func (s Standing) Valid() error {
 
 // Valid returns ErrRange unless the scripts can compute with a exactly.
 func (a *Ask) Valid() error {
-	if a.Debt != 0 && a.Cost != 0 && a.Standing.Sliding {
+	if a.Debt != 0 && a.Cost != 0 && !a.Settle && a.Standing.Sliding {
 		return fmt.Errorf("debt of %d micro-tokens in a sliding window: %w", a.Debt, ErrRange)
 	}
 	if a.Cost < -quota.MaxTokens || a.Cost > quota.MaxTokens || a.Debt < 0 || a.Debt > quota.MaxTokens || a.Prefetch < 0 || a.Prefetch > quota.MaxTokens {

@@ -83,7 +83,7 @@ func TestSettlingInAWindow(t *testing.T) {
 	}
 }
 
-func TestAWindowHasNoDebt(t *testing.T) {
+func TestAWindowAdmitsNothingOnDebt(t *testing.T) {
 	ask := Ask{Key: "k", Cost: 1, Debt: 1, Standing: places(10)}
 	if err := ask.Valid(); !errors.Is(err, ErrRange) {
 		t.Errorf("a debt: have %v, want %v", err, ErrRange)

@@ -37,9 +37,10 @@ var (
 	// ErrGiveBack: a client wants to give tokens back, and has not proven who it is.
 	ErrGiveBack = errors.New("only clients with a certificate or this agent's token can settle costs and refund tokens: " +
 		"send it as Authorization: Bearer TOKEN. quorate-dev's token is `test`; quorate-agent needs client_token_file")
-	// ErrUntrustedCost: see Request.Untrusted.
-	ErrUntrustedCost = errors.New("a cost above 1, CONSUME or an override for a budget needs the client token " +
-		"or a client certificate; send Authorization: Bearer TOKEN, in Envoy as initial_metadata of its grpc_service")
+	// ErrUntrustedCost: see Request.Trust.
+	ErrUntrustedCost = errors.New("a cost above 1, CONSUME or an override for this budget needs the client token " +
+		"or a client certificate; give the agent client_token_file, and send Authorization: Bearer TOKEN, " +
+		"in Envoy as initial_metadata of its grpc_service")
 	// ErrClearCredential: see Descriptor.Secrets.
 	ErrClearCredential = errors.New("its rule would store a credential in plain text; " +
 		"give that key `hash_value: true` in the rules, or `hash_value: false` if it is no secret")
@@ -71,10 +72,6 @@ type Store interface {
 	// The store refuses with ErrStale unless incarnation is its own, because the charges say what a
 	// missing record of that incarnation has.
 	Charge(ctx context.Context, incarnation string, charges []bucket.Charge) error
-	// AddTally adds to the tally of the rule with an ID, as Tally.Add does. It returns the sum, and the time since
-	// probes were last added. A tally is created by its first probe, and expires ProbeCountsLife after its last one.
-	// Without a tally the result is zero.
-	AddTally(ctx context.Context, rule string, more ProbeCounts) (sum ProbeCounts, age time.Duration, err error)
 }
 
 // Take is one atomic step over the buckets and the budgets of a request. If it has buckets, the store refuses it

@@ -49,13 +49,13 @@ type server struct {
 
 // counts is what a store has besides its buckets.
 type counts struct {
-	tallies map[string]probeCounts // by the ID of the rule
 	lines   allowance.Lines
 	marks   once.Table
 	toCarry bool // records hold usage of budgets: see CarryOver
 	sweeps  allowance.SweepLog
 	roster  map[string]bool
 	claims  map[string]claim
+	denied  map[string]deniedCost
 	blocks  map[string]string
 }
 
@@ -84,7 +84,8 @@ func (s *server) reset() {
 	s.bucket = bucket.NewStore(quota.MicrosOf(quota.DefaultTiming().WakeAfter))
 	s.bucket.Incarnate(s.swept, newIncarnation())
 	s.counts = counts{
-		tallies: map[string]probeCounts{}, roster: map[string]bool{}, claims: map[string]claim{}, blocks: map[string]string{},
+		roster: map[string]bool{}, claims: map[string]claim{}, blocks: map[string]string{},
+		denied: map[string]deniedCost{},
 	}
 }
 
@@ -157,8 +158,8 @@ func (s *Store) now() quota.Micros {
 	if now-s.swept >= sweepEvery {
 		s.swept = now
 		s.bucket.Sweep(now)
-		s.sweepProbeCounts(now)
 		s.sweepClaims(now)
+		s.sweepDeniedCosts(now)
 	}
 	return now
 }

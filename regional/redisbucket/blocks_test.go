@@ -1,11 +1,29 @@
 package redisbucket
 
 import (
+	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
+
+// allowAgents creates the agents' user of the sample, whose password is PASSWORD.
+func allowAgents(t *testing.T, servers ...*redistest.Server) {
+	t.Helper()
+	text, err := os.ReadFile("../../deployments/redis-users.acl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rights, _ := strings.Cut(string(text), "user quorate ")
+	rights, _, _ = strings.Cut(rights, "\n")
+	for _, s := range servers {
+		if _, err := s.Do(append([]string{"ACL", "SETUSER", "quorate"}, strings.Fields(rights)...)...); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
 
 // The rights of the sample are enough, on one server and in a cluster.
 func TestTheCopyOfBlocksChangesOnlyFromWhatWasRead(t *testing.T) {

@@ -22,21 +22,7 @@ var claimScript = assemble(stripShebang, "claim")
 // it returns the time until that claim expires. Otherwise it returns 0, and holder has the claim for life; a life of 0
 // releases it. It takes Config.Timeout at most, and is for quorate's own use.
 func (s *Store) Claim(ctx context.Context, name, holder string, age, life time.Duration) (time.Duration, error) {
-	ctx, cancel := context.WithTimeout(ctx, s.cfg.Timeout)
-	defer cancel()
-	argv := []any{holder, age.Microseconds(), life.Microseconds()}
-	var reply []int64
-	var err error
-	if c := s.cluster; c == nil {
-		reply, err = s.run(ctx, claimScript, []string{s.head(0) + "waits:" + name}, argv...)
-	} else {
-		p := s.partitioning.of(quota.Key(name))
-		keys := []string{s.head(p) + "waits:" + name}
-		err = c.guard(ctx, claimScript.name, p, func() (err error) {
-			reply, err = runInts(ctx, c.client, claimScript, evalsha(claimScript, keys, argv))
-			return err
-		})
-	}
+	reply, err := s.runOnName(ctx, claimScript, "waits:", name, holder, age.Microseconds(), life.Microseconds())
 	if err != nil {
 		return 0, err
 	}
@@ -44,4 +30,21 @@ func (s *Store) Claim(ctx context.Context, name, holder string, age, life time.D
 		return 0, misfit(claimScript.name)
 	}
 	return quota.Micros(reply[0]).Duration(), nil
+}
+
+// runOnName runs a script on the one key that has a name of some kind, in the name's partition.
+func (s *Store) runOnName(ctx context.Context, sc *script, kind, name string, argv ...any) (reply []int64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, s.cfg.Timeout)
+	defer cancel()
+	c := s.cluster
+	if c == nil {
+		return s.run(ctx, sc, []string{s.head(0) + kind + name}, argv...)
+	}
+	p := s.partitioning.of(quota.Key(name))
+	keys := []string{s.head(p) + kind + name}
+	err = c.guard(ctx, sc.name, p, func() (err error) {
+		reply, err = runInts(ctx, c.client, sc, evalsha(sc, keys, argv))
+		return err
+	})
+	return reply, err
 }

@@ -47,8 +47,7 @@ func TestShortDeadlinesDoNotOpenTheBreaker(t *testing.T) {
 	st := connected(t, s)
 	p.delay.Store(int64(patient))
 	for range 3 * tripAfter {
-		if _, _, err := s.AddTally(withShortDeadline(t), "rule", enforce.ProbeCounts{}); !errors.Is(err,
-			enforce.ErrStoreDown) {
+		if _, _, err := s.DeniedCost(withShortDeadline(t), "name"); !errors.Is(err, enforce.ErrStoreDown) {
 			t.Fatalf("have %v", err)
 		}
 	}

@@ -21,11 +21,11 @@
 //	                        |log=..., of a sliding window: see sliding_window.lua
 //	<prefix>leased          sorted set: the keys with leases, by session. Their records do not
 //	                        expire; when the session is over they get the lifetime in life
-//	<prefix>looks:<digest>  string: the looks at a rule and its charges, see probe_counts.go
 //	<prefix>settled:...     hashes with a lifetime: the marks of settlements, see mark.go
 //	<prefix>agents          sorted set with a lifetime: the region's agents, see roster.go
 //	<prefix>sweeps          string with a lifetime: the last sweeps of budgets, see sweep_log.go
 //	<prefix>waits:<digest>  string with a lifetime: the claim of the oldest waiting request, see claim.go
+//	<prefix>denied:<digest> string with a lifetime: the cost that a key was denied, see denied_costs.go
 //	<prefix>seen:<agent>    string with a lifetime, only on a server that hides its ids: see rollback_detector.go
 //
 // Behind one address that shards, <prefix> is followed by the hash tag {quorate}, and no name has

@@ -106,7 +106,6 @@ func testOddKeys(t *testing.T, s *Store) {
 	if net := book(t, s.Budgets()); len(net) != len(keys)+1 || net[keys[0]] != 3 {
 		t.Errorf("booked %v", net)
 	}
-	addTally(t, s, "rule", enforce.ProbeCounts{Looks: 1})
 	marks := []enforce.Mark{{Name: "settlement", Value: "7", Partition: enforce.SharedMark}}
 	succeed(t, second(s.Mark(t.Context(), marks)))
 }

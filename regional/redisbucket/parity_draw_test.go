@@ -96,7 +96,9 @@ func (w *twins) ask(key quota.Key) bucket.Ask {
 	}
 	a.Prefetch = w.ahead(key, a.Standing)
 	switch kind := rapid.IntRange(0, 3).Draw(w.t, "debt kind"); {
-	case key == slides: // has none
+	case key == slides && !a.Settle: // has none
+	case key == slides:
+		a.Debt = quota.MaxTokens
 	case kind == 0:
 		a.Debt = w.tokens("debt")
 	case kind == 1:

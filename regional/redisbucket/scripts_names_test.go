@@ -15,7 +15,7 @@ func everyScript() []*script {
 	single, cluster := build(false, stripShebang), build(true, stripShebang)
 	return slices.Concat(single.all, cluster.all, []*script{
 		single.trial, cluster.trial, readBlocksScript, swapBlocksScript, claimScript, partitionsScript, markScript,
-		probeCountsScript, rosterScript, claimSweepScript, finishSweepScript,
+		deniedCostScript, rosterScript, claimSweepScript, finishSweepScript,
 	})
 }
 

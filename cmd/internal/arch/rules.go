@@ -24,10 +24,11 @@ var libraries = map[string][]string{
 		"go.yaml.in/yaml/v3", "golang.org/x/text/cases", "golang.org/x/text/unicode/norm",
 		"golang.org/x/text/unicode/rangetable",
 	},
-	"coordinator/rules/normal": {"net/netip", "net/url"},
-	"regional/core/allowance":  {"github.com/hashicorp/golang-lru/v2/simplelru"},
-	"coordinator/core/strikes": {"github.com/hashicorp/golang-lru/v2/simplelru"},
-	"regional/core/decider":    {"github.com/cespare/xxhash/v2"},
+	"coordinator/rules/normal":              {"net/netip", "net/url"},
+	"regional/core/allowance":               {"github.com/hashicorp/golang-lru/v2/simplelru"},
+	"regional/core/decider/internal/denied": {"github.com/hashicorp/golang-lru/v2/simplelru"},
+	"coordinator/core/strikes":              {"github.com/hashicorp/golang-lru/v2/simplelru"},
+	"regional/core/decider":                 {"github.com/cespare/xxhash/v2"},
 }
 
 // impure lists packages of the standard library that pure packages may not import, including their

@@ -292,6 +292,7 @@ type accountBehaviour interface {
 	withClosingBalance(a *account, p Period) Period
 	withLimitName(a *account, p Period) Period
 	coversLateUsage(a *account) bool
+	isSparedForfeits(a *account) bool
 	reachesRunningPeriod(t *accountContext, a *account, e usage.Entry) bool
 	placeOrAwait(t *accountContext, a *account, refund Pending)
 	refundWait() quota.Micros

@@ -69,12 +69,15 @@ func (a *account) hold(t *accountContext, e usage.Entry) []Event {
 
 // forfeit uses up a part of the limit without billing it. It takes at most what is left, and nothing of a later period.
 func (a *account) forfeit(t *accountContext, e usage.Entry) {
-	if a.hasPeriod() && e.Made < a.period.Start {
+	if a.hasPeriod() && e.Made < a.period.Start || t.version.isSparedForfeits(a) {
 		return
 	}
 	left := a.capacity().Burst - a.usedAt(t)
 	a.addUsage(t, max(0, min(e.Net, left)))
 }
+
+// isSparedForfeits reports whether a customer has a balance, which would pay for their next requests after a forfeit.
+func (newestVersion) isSparedForfeits(a *account) bool { return a.customerOrZero().Balance > 0 }
 
 func (a *account) addHold(region string, until quota.Micros, net quota.Tokens) {
 	i := slices.IndexFunc(a.holds, func(h Hold) bool { return h.mayBeOf(region) && h.From <= until && until <= h.Until })

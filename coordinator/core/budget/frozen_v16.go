@@ -45,6 +45,9 @@ func (version16) capLoneKeys(b *Books, _ *region, bk *Booking, hasGrownDefault b
 
 func (version16) requireLoneCaps(*Books) {}
 
+// isSparedForfeits leaves that to the agents.
+func (version16) isSparedForfeits(*account) bool { return false }
+
 // reachesRunningPeriod ignores the settlements of an entry that also has requests.
 func (version16) reachesRunningPeriod(t *accountContext, a *account, e usage.Entry) bool {
 	return e.Latest == 0 || e.Latest+t.ahead >= a.period.Start

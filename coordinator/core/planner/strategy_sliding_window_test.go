@@ -275,3 +275,20 @@ func TestAReleasedLeaseBelowTheShareIsReplaced(t *testing.T) {
 		t.Errorf("%d of %d are admitted, by a lease of %v", ap.admitted, ap.offered, ap.lease)
 	}
 }
+
+// A late cost takes a region far beyond its slots, and no request follows it there. Other regions must not get these.
+func TestARegionLeasesTheSlotsOfALateCost(t *testing.T) {
+	const doc = `domain: shop
+descriptors: [{key: user, rate_limit: {unit: hour, requests_per_unit: 10000, quota: {algorithm: sliding_window_log}}}]`
+	w := newDesk(t, []quota.Source{{Name: "shop.yaml", Text: doc}}, "eu", "us")
+	late := quota.Usage{
+		Key:      "shop|user=ann##log+3600",
+		Admitted: quota.Whole(9000), Level: -quota.Whole(8500), Burst: quota.Whole(500),
+	}
+	w.sync("us", func(req *quota.SyncRequest) { req.Usage = []quota.Usage{late} })
+	w.round()
+	resp := w.sync("us", func(*quota.SyncRequest) {})
+	if len(resp.Assignments) != 1 || resp.Assignments[0].Lease.Burst < late.Admitted {
+		t.Errorf("have %+v, want a lease of 9,000 slots", resp.Assignments)
+	}
+}

@@ -45,6 +45,7 @@ func FromRequest(r quota.SyncRequest) *quoratev1.SyncRequest {
 	m.RoundTripUs = r.RoundTrip.Microseconds()
 	m.TransitUs = r.Transit.Microseconds()
 	m.ShadowDomains = r.ShadowDomains
+	m.UndeclaredCosts = r.UndeclaredCosts
 	m.Census = r.Census
 	m.Scan = fromScanResult(r.Scan)
 	for _, l := range r.Levels {
@@ -125,6 +126,7 @@ func ToRequest(m *quoratev1.SyncRequest) (quota.SyncRequest, error) {
 		return quota.SyncRequest{}, err
 	}
 	r.ShadowDomains = m.GetShadowDomains()
+	r.UndeclaredCosts = m.GetUndeclaredCosts()
 	r.Census = m.GetCensus()
 	if r.Scan, err = toScanResult(m.GetScan()); err != nil {
 		return quota.SyncRequest{}, err

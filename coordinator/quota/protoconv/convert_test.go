@@ -33,8 +33,9 @@ var (
 			Watched: []quota.KeyWatch{{Fingerprint: 6, FullAt: 7}},
 		},
 		Uncounted: 17, ShadowMode: true, ShadowDomains: []string{"api"},
-		Obstacle: "it lacks a right",
-		Eviction: "allkeys-lru", Overload: "redis", Agents: 3, Newcomer: true, BlockSums: []uint64{0, 1 << 63},
+		Obstacle:        "it lacks a right",
+		UndeclaredCosts: []string{"api/team"},
+		Eviction:        "allkeys-lru", Overload: "redis", Agents: 3, Newcomer: true, BlockSums: []uint64{0, 1 << 63},
 		Store: quota.StoreReport{
 			Server: "a1", Foreign: "c2", Dropped: time.Minute, NeedsScan: true, NoPersistence: true, RefusesEviction: true,
 		},

@@ -175,6 +175,7 @@ descriptors:
 domain: closed
 dialect: quorate                # default; envoyproxy: a denied cost above 1 counts, and a day or longer is a fixed window. Also beside `key`
 override_replaces: same_kind    # default; all: a limit that a request brings replaces rate limits and budgets alike
+quota_groups: true              # default; false: each rule in quota_mode admits on its own, whichever backend it names
 descriptors:
   - key: anyone
     rate_limit:

@@ -21,10 +21,14 @@ xds: []
 #    certificates: envoy-rate-limit-eu             # a secret with tls.crt, tls.key and ca.crt: a copy of envoy-rate-limit from there
 #  - address: ai-gateway-controller.envoy-ai-gateway-system:18002
 #    node: envoy-ai-gateway-ratelimit
-#    quota: {on_store_failure: allow}              # for all its limits; also algorithm, costs, enforcement, hash_value and on_disconnect
+#    # For all its limits; also algorithm, enforcement, hash_value, on_disconnect and on_store_failure.
+#    quota: {costs: after, quota_groups: "false"}
 # The enforcement of the limits from Envoy Gateway, and from each xDS server whose `quota` names none: strict (the
 # default), local_first or per_region. Take local_first if they limit your own clients, so that a failover denies nobody.
 enforcement: ""
+# When the costs of those limits arrive. Set after if a policy has `cost.response`, and for Envoy AI Gateway, so that a
+# cost counts in full even if it is denied. With before, a denied request costs nothing.
+costs: ""
 # The values of those limits, such as API keys, are counted under their digests, except for IP addresses. false keeps
 # them readable. true also hashes those that the cluster already counts in plain text. A change restarts their counters.
 hashValues: null

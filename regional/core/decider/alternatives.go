@@ -17,14 +17,15 @@ import (
 //	backend_name=east, model_name_override=large, tenant=acme    0 left
 //	backend_name=west, model_name_override=large                 40 left
 //
-// An unlimited alternative that names no group always has room. In a group, unlimited and shadow members change
-// nothing, and a group that has no others is no alternative. Source: envoyproxy/ratelimit.
+// An alternative in shadow mode always has room, so that shadow mode adds no denial. So does an unlimited one that
+// names no group. In a group, an unlimited member changes nothing, and a group that has no others is no alternative.
+// Source: envoyproxy/ratelimit.
 
 // plannedGroup is a quota group in a plan.
 type plannedGroup struct {
 	name rules.QuotaGroup
-	// servesOverage says that a member is a budget with `overage: true`, which has room although it has no claim.
-	servesOverage bool
+	// hasSoftMember says that a member has a limit which denies nothing: it is in shadow mode, or serves overage.
+	hasSoftMember bool
 }
 
 // groupNumber is the position of a quota group in plan.groups, from 1. It is 0 for none.
@@ -42,7 +43,7 @@ func (g *quotaGroup) isUsedUp() bool {
 }
 
 // hasRoom reports whether the group keeps the other alternatives from denying the request.
-func (g *quotaGroup) hasRoom() bool { return (len(g.members) > 0 || g.servesOverage) && !g.isUsedUp() }
+func (g *quotaGroup) hasRoom() bool { return (len(g.members) > 0 || g.hasSoftMember) && !g.isUsedUp() }
 
 func (m *matcher) isQuota(r *rules.Rule) bool { return r.QuotaMode || m.e.cfg.QuotaMode }
 
@@ -55,7 +56,7 @@ func (m *matcher) findAlternatives() {
 		}
 		d.isAlternative = true
 		name := rules.QuotaGroupOf(d.entries, m.req.Descriptors[i].Digests)
-		if name.IsZero() {
+		if name.IsZero() || !d.rule.JoinsQuotaGroups() {
 			continue
 		}
 		at := slices.IndexFunc(m.groups, func(g plannedGroup) bool { return g.name == name })
@@ -67,14 +68,14 @@ func (m *matcher) findAlternatives() {
 	}
 }
 
-// noteUnlimited records a descriptor that has no claim, because it is unlimited or serves overage.
-func (p *plan) noteUnlimited(d *planned) {
+// noteNeverDenies records a descriptor that always has room: it is unlimited, serves overage, or is in shadow mode.
+func (p *plan) noteNeverDenies(d *planned) {
 	switch {
-	case !d.isAlternative || d.rule.Shadow:
+	case !d.isAlternative:
 	case d.group == 0:
 		p.unlimitedQuota = true
-	case !d.rule.Unlimited:
-		p.groups[d.group-1].servesOverage = true
+	case d.limit != nil || !d.rule.Unlimited:
+		p.groups[d.group-1].hasSoftMember = true
 	}
 }
 

@@ -79,6 +79,8 @@ func (used groupModel) decide(request []member, cost int, mode enforce.Mode) (is
 			isUsedUp[groupOf(m)] = isUsedUp[groupOf(m)] || used[m]+cost > limit
 		} else if m == (member{kind: "free"}) {
 			isUsedUp["free"] = false
+		} else if _, counts := isUsedUp[m.prefix]; m.kind == "trial" && !counts {
+			isUsedUp[m.prefix] = false
 		}
 	}
 	userDenies := isUsedUp["user"]

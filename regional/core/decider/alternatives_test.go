@@ -126,3 +126,45 @@ func TestOverageLiftsOtherGroupsButNotItsOwn(t *testing.T) {
 	w.want("its own", true, w.decide(5, d("paid=x|backend_name=east"), d("none=x|backend_name=east")))
 	w.want("another", false, w.decide(5, d("paid=x|backend_name=east"), d("none=x|backend_name=west")))
 }
+
+func TestShadowModeOnAnAlternativeAddsNoDenial(t *testing.T) {
+	const doc = `domain: api
+descriptors:
+- {key: backend_name, value: east, quota_mode: true, rate_limit: {unit: hour, requests_per_unit: 0}}
+- key: backend_name
+  value: west
+  quota_mode: true
+  shadow_mode: true
+  rate_limit: {unit: hour, requests_per_unit: 1, quota: {standing_share: 1}}
+- {key: extra, quota_mode: true, shadow_mode: true, rate_limit: {unit: month, requests_per_unit: 1}}
+- {key: free, quota_mode: true, shadow_mode: true, rate_limit: {unlimited: true}}
+`
+	for _, fallback := range []string{"backend_name=west", "extra=a", "free=a"} {
+		w := newWorldOf(t, doc)
+		w.want("without a fallback", true, w.decide(1, d("backend_name=east")))
+		for range 3 {
+			w.want(fallback, false, w.decide(1, d("backend_name=east"), d(fallback)))
+		}
+	}
+}
+
+func TestWithoutQuotaGroupsAnyBucketAdmits(t *testing.T) {
+	const doc = `
+domain: api
+descriptors:
+- key: backend_name
+  descriptors:
+  - {key: anybody, quota_mode: true, rate_limit: {unit: hour, requests_per_unit: 2, quota: {standing_share: 1}}}
+  - {key: premium, quota_mode: true, rate_limit: {unit: hour, requests_per_unit: 5, quota: {standing_share: 1}}}
+`
+	for head, want := range map[string]int{"": 2, "quota_groups: true": 2, "quota_groups: false": 5} {
+		w := newWorld(t, head+doc)
+		served := 0
+		for served < 9 && !w.decide(1, d("backend_name=east|anybody=x"), d("backend_name=east|premium=x")).Over {
+			served++
+		}
+		if served != want {
+			t.Errorf("%q: have %d served, want %d", head, served, want)
+		}
+	}
+}

@@ -25,7 +25,7 @@ func (t *task) answer(into *enforce.Decision) {
 	for i := range t.items {
 		t.e.elsewhere.set(t.now, &t.items[i])
 	}
-	if t.req.LooksFirst || t.plan.reportsOnly {
+	if t.plan.reportsOnly {
 		t.denyOverdrawn()
 	}
 	t.excuse()
@@ -131,6 +131,9 @@ func (t *task) statusOf(d *planned, settles bool) enforce.Status {
 func (t *task) binding(c *count) (bind enforce.Status) {
 	if it := c.tooLargeItem(); it != nil {
 		return it.tooLarge()
+	}
+	if c.earlyRetry > 0 {
+		return enforce.Status{Over: true, Limit: c.earlyBy, Reset: c.earlyRetry, Retry: c.earlyRetry, Reason: c.early}
 	}
 	if c.early != "" {
 		return early(c.early, c.earlyBy)

@@ -46,8 +46,6 @@ func (t *task) shadow(ctx context.Context) stage {
 			t.observe(g, false)
 		}
 	}
-	t.shareLooks(ctx)
-	t.learnSpent(ctx)
 	return stageRecord
 }
 

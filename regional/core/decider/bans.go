@@ -28,7 +28,7 @@ func (t *task) isOffence(it *item) bool {
 	if it.state != short || it.reason() != enforce.GlobalExhausted {
 		return false
 	}
-	if t.req.Waits || it.limit.Override || it.after || it.count.isProbed() {
+	if t.req.Waits || it.limit.Override || it.onDenial == isSpent {
 		return false
 	}
 	return it.count.rule.Shadow || t.over()

@@ -206,10 +206,6 @@ func (instant) Take(_ context.Context, t enforce.Take) (enforce.TakeResult, erro
 	return res, nil
 }
 
-func (instant) AddTally(context.Context, string, enforce.ProbeCounts) (enforce.ProbeCounts, time.Duration, error) {
-	return enforce.ProbeCounts{}, 0, nil
-}
-
 func (instant) Charge(context.Context, string, []bucket.Charge) error { return nil }
 
 func BenchmarkDecide(b *testing.B) {

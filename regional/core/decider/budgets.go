@@ -90,7 +90,7 @@ func (ac *account) left() quota.Tokens { return ac.Terms.Total(ac.limit.Burst) -
 func (ac *account) check(q *question, policy bucket.Holding) usage.Check {
 	l, a := ac.limit, &q.ask
 	b := usage.Check{
-		Key: a.Key, Class: l.Class(), Cost: a.Cost, Purpose: q.purpose, Treatment: q.treatment, Need: need(a),
+		Key: a.Key, Class: l.Class(), Cost: a.Cost, Purpose: q.purpose, Treatment: q.treatment, Need: q.need(),
 		Limit: l.Burst, Chosen: ac.chosen, MaxUsed: min(l.Burst+a.Debt, quota.MaxTokens),
 		Made: ac.made, PeriodStart: ac.windowStart,
 		LocalFirst: l.IsLocalFirstBudget() && policy != bucket.Denied,
@@ -105,7 +105,7 @@ func (ac *account) check(q *question, policy bucket.Holding) usage.Check {
 	if a.Cost == 0 && !a.Settle && l.Burst <= 0 {
 		// A cost of 0 needs no headroom and would always pass. But a limit of 0 must deny it, unless the customer has a
 		// balance or a limit of their own.
-		b.Need = 1
+		b.Need = max(b.Need, 1)
 	}
 	switch {
 	case b.IsMeter():
@@ -175,7 +175,7 @@ func (t *task) sendWithBudgets(ctx context.Context, s *step, take enforce.Take) 
 			take.Budgets[i].Need = impossibleNeed
 		}
 		// A request that the enforced rules deny must not be invoiced, so it only probes a shadow budget.
-		if b.item.account.shadow && !t.serves(b.item) && !b.after {
+		if b.item.account.shadow && !t.serves(b.item) && b.onDenial != isSpent {
 			take.Budgets[i].Cost = 0
 		}
 	}
@@ -207,7 +207,7 @@ func (t *task) sendWithBudgets(ctx context.Context, s *step, take enforce.Take) 
 // outlivesCaller reports whether a cost must be recorded even if the caller cancels: a late cost, a refund, or a cost
 // that counts when denied.
 func (it *item) outlivesCaller() bool {
-	return it.planned.ask.Settle || it.count.cost < 0 || it.countsDenied()
+	return it.planned.ask.Settle || it.count.cost < 0 || it.chargesDenied()
 }
 
 // needsCaller reports whether an item is a budget that must not be billed once the caller has left. Its store call ends

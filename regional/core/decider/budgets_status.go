@@ -42,7 +42,7 @@ func budgetStatus(it *item) enforce.Status {
 	s.WindowSeconds = uint32(it.window.Length() / quota.Second)
 	switch {
 	case it.over() && s.Reason == enforce.GlobalExhausted:
-		s.Retry = untilLeft(it, need(&it.ask))
+		s.Retry = untilLeft(it, it.need())
 		s.Reset = s.Retry
 	case it.over() && s.Reason == enforce.QuotaHeld:
 		s.Retry = retryGuess
@@ -114,9 +114,9 @@ const topUpGuess = time.Minute
 func neverFits(it *item) (s enforce.Status, ok bool) {
 	switch ac := it.account; {
 	case it.ask.Settle && !it.limit.Prepaid():
-	case !it.over() || ac.Coming || ac.mayFitSoon(need(&it.ask)):
+	case !it.over() || ac.Coming || ac.mayFitSoon(it.need()):
 	case !ac.knowsTerms():
-	case it.limit.Prepaid() && ac.left() < need(&it.ask):
+	case it.limit.Prepaid() && ac.left() < it.need():
 		return enforce.Status{
 			Over: true, Limit: it.limit, Remaining: remaining(ac.left()), Reset: topUpGuess, Retry: topUpGuess,
 			Reason: enforce.GlobalExhausted, Source: enforce.FromLease,
@@ -124,7 +124,7 @@ func neverFits(it *item) (s enforce.Status, ok bool) {
 	case it.limit.Prepaid():
 	case ac.Terms.Total(ac.limit.Burst) <= 0:
 		return early(enforce.ZeroLimit, it.limit), true
-	case need(&it.ask) > ac.Terms.Total(ac.limit.Burst):
+	case it.need() > ac.Terms.Total(ac.limit.Burst):
 		return it.tooLarge(), true
 	}
 	return s, false
@@ -144,8 +144,8 @@ func budgetReason(it *item) enforce.Reason {
 		return enforce.CoordinatorUnreachable
 	case !it.over():
 		return enforce.WithinLease
-	case it.leftOfLimit() < max(1, need(&it.ask)) && !ac.Coming && ac.knowsTerms():
-		if ac.Held > 0 && ac.mayFitSoon(need(&it.ask)) {
+	case it.leftOfLimit() < max(1, it.need()) && !ac.Coming && ac.knowsTerms():
+		if ac.Held > 0 && ac.mayFitSoon(it.need()) {
 			return enforce.QuotaHeld
 		}
 		return enforce.GlobalExhausted

@@ -22,7 +22,7 @@ func (t *task) askCache(s *step, q *cache.Query) cache.Answer {
 	spent := make([]*allowance.Outcome, 0, 4) // usually stays on the stack
 	for i := range s.budgets {
 		a := &s.budgets[i].ask
-		outcome := t.e.cache.SpentBudget(t.now, a.Key, need(a))
+		outcome := t.e.cache.SpentBudget(t.now, a.Key, s.budgets[i].need())
 		t.e.cache.Combine(&cached, a, outcome != nil)
 		spent = append(spent, outcome)
 	}
@@ -46,7 +46,7 @@ func (t *task) updateCache(s *step, q *cache.Query, res *enforce.TakeResult, ans
 			spent := b.isSpent()
 			t.e.cache.Combine(&q.Checked, &b.ask, spent)
 			if spent {
-				t.e.cache.KeepBudget(q, b.ask.Key, need(&b.ask), b.item.account.Outcome)
+				t.e.cache.KeepBudget(q, b.ask.Key, b.need(), b.item.account.Outcome)
 			}
 		}
 	}
@@ -90,7 +90,7 @@ func isDenial(v *bucket.Verdict) bool { return !v.Admitted && v.Holding != 0 }
 // isSpent reports whether a budget denies for well longer than a denial is cached. That excludes one that expects a
 // larger allowance, or whose period is about to end.
 func (b *budgetCheck) isSpent() bool {
-	if b.verdict.Admitted || b.policy != 0 || need(&b.ask) == 0 {
+	if b.verdict.Admitted || b.policy != 0 || b.need() == 0 {
 		return false
 	}
 	denied := *b.item
@@ -129,7 +129,7 @@ func (it *item) mayWaitLongerThan(wait quota.Micros) bool {
 		return false
 	}
 	isWindow := it.limit.Window > 0 || it.limit.InFixedWindows()
-	expectsDebt := it.ask.Debt > 0 || it.countsDenied()
+	expectsDebt := it.ask.Debt > 0 || it.chargesDenied()
 	if it.budget || isWindow || expectsDebt {
 		return true
 	}

@@ -144,7 +144,7 @@ func (it *item) mustNotFailOpen() bool {
 func (t *task) isKnownToDeny(b outage.Buckets, it *item) bool {
 	if it.budget {
 		o := t.e.cfg.Clerk.Alone(b.Now, []usage.Check{it.account.check(it.question, 0)}, false)[0]
-		return !o.Fits && (!o.Coming || need(&it.ask) > it.limit.Burst)
+		return !o.Fits && (!o.Coming || it.need() > it.limit.Burst)
 	}
 	policy := t.policyFor(it)
 	return policy == rules.OnStoreFailureDeny || !t.judgeLocally(b, it, policy).Admitted

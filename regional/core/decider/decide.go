@@ -91,7 +91,7 @@ func (t *task) run(ctx context.Context, next stage, into *enforce.Decision) (*Wa
 	for {
 		switch next {
 		case stageMatch:
-			next = t.match()
+			next = t.match(ctx)
 			ctx = t.detach(ctx)
 		case stageAsk:
 			next = t.ask(ctx)
@@ -110,7 +110,7 @@ func (t *task) run(ctx context.Context, next stage, into *enforce.Decision) (*Wa
 		case stageRecord:
 			next = t.record(ctx)
 		case stageAnswer:
-			return nil, t.finish(into)
+			return nil, t.finish(ctx, into)
 		case stageSuspend:
 			return t.suspended, nil
 		case stageCancel:
@@ -120,7 +120,7 @@ func (t *task) run(ctx context.Context, next stage, into *enforce.Decision) (*Wa
 }
 
 // finish ends the task with its decision, and tells the agent's counters about it.
-func (t *task) finish(into *enforce.Decision) error {
+func (t *task) finish(ctx context.Context, into *enforce.Decision) error {
 	if t.plan.refusal != nil {
 		return t.abort(into, t.plan.refusal)
 	}
@@ -128,6 +128,8 @@ func (t *task) finish(into *enforce.Decision) error {
 	t.endCharges()
 	t.noteDecided()
 	t.noteOffenders()
+	t.noteProbes(ctx)
+	t.noteRefunds(into.Over)
 	if into.Prefetched && !t.banned {
 		t.snap.repeats.keep(t)
 	}

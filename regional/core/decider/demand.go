@@ -25,7 +25,7 @@ func (t *task) observe(g *group, waits bool) {
 		if it.count.early != "" || it.basis == unasked {
 			continue
 		}
-		if !waits && !charged && !it.budget && it.countsDenied() { // record reports it, as a charge
+		if !waits && !charged && !it.budget && it.chargesDenied() { // record reports it, as a charge
 			continue
 		}
 		if enough && !it.waited {

@@ -40,10 +40,10 @@
 //     (store_down_remote.go).
 //   - record makes the charges that need no admission: meters, usage in shadow mode, and costs that count although they
 //     are denied. It takes one store call, or else keeps them in memory.
-//   - answer turns the outcome into statuses (status.go, remaining.go, retry_after.go), and calls no store.
+//   - answer turns the outcome into statuses (status.go, remaining.go, retry_after.go), and charges nothing.
 //
-// Two features concern several stages: rules in quota_mode (alternatives.go), and requests that must charge nothing
-// (check_only.go).
+// Some features concern several stages: rules in quota_mode (alternatives.go), requests that must charge nothing
+// (check_only.go), and the probes and refunds that follow a denied cost (denied_probes.go, denied_refunds.go).
 //
 // A stage is a method of task, in the file of its name; shadow is in ask.go, and diagnose in store_down_admit.go.
 // The stories in testdata show them at work: begin with first_lease.txt. budgets/redis_outage.txt follows a rate limit
@@ -51,8 +51,8 @@
 //
 // What lives longer than a request and has rules of its own is in internal, and knows keys, asks and verdicts, but no
 // task: cache has prefetched tokens and recent denials, coldstart the keys that are worth a wait, outage the agent's
-// own buckets and their debts, uses what was admitted of local-first rates, and remotecharge the open remote charges
-// and the reserves.
+// own buckets and their debts, uses what was admitted of local-first rates, denied the costs that were denied, and
+// remotecharge the open remote charges and the reserves.
 //
 // Beside requests, enforcer.go takes new rules, store_down.go charges the debts when the store is back, local_first.go
 // reports to the leader, remote.go pays for other regions, and look.go is a dry run.

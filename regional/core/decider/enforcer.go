@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 	"github.com/quorate/quorate/regional/core/decider/internal/cache"
 	"github.com/quorate/quorate/regional/core/decider/internal/coldstart"
+	"github.com/quorate/quorate/regional/core/decider/internal/denied"
 	"github.com/quorate/quorate/regional/core/decider/internal/outage"
 	"github.com/quorate/quorate/regional/core/decider/internal/uses"
 	"github.com/quorate/quorate/regional/core/lease"
@@ -34,6 +35,11 @@ type Config struct {
 	Decided func(now time.Duration, u quota.Usage)
 	// Offended is called with each denial that counts towards a ban. It must not block, and may be nil.
 	Offended func(quota.Offender)
+	// DeniedCosts lets the other agents of the region deny the probes that follow a denied cost. It may be nil.
+	DeniedCosts enforce.DeniedCosts
+	// UndeclaredCost is called with the rule of each probe that is denied after a denied cost: the rule seems to lack
+	// `costs: after`. It must not block, and may be nil.
+	UndeclaredCost func(*rules.Rule)
 	// Leases lets requests wait for a larger lease of their key. If it is nil, no request waits.
 	Leases Leases
 	// Refresh reads the region's state and adopted configuration again and calls Adopt. If it is
@@ -144,8 +150,10 @@ type Enforcer struct {
 	outage *outage.Outage
 	cold   coldstart.Keys
 	places *coldstart.WaitSlots
-	looks  probeCounters
 	remote *Remote // nil without Config.Remote
+	// The costs that it has denied.
+	deniedProbes  denied.Probes
+	deniedRefunds denied.Refunds
 
 	// What is admitted of local-first rates.
 	tally    uses.Counter
@@ -169,6 +177,9 @@ func New(cfg Config) *Enforcer {
 	if cfg.Failed == nil {
 		cfg.Failed = func(error) {}
 	}
+	if cfg.UndeclaredCost == nil {
+		cfg.UndeclaredCost = func(*rules.Rule) {}
+	}
 	if cfg.Wake == nil {
 		cfg.Wake = func() {}
 	}
@@ -183,8 +194,6 @@ func New(cfg Config) *Enforcer {
 	}
 	e.remote = newRemote(e, cfg.Remote)
 	e.reporter.Counter = &e.tally
-	e.looks.store = cfg.Store
-	e.looks.failed = cfg.Failed
 	if cfg.Copies {
 		e.cache = new(cache.Cache)
 	}

@@ -18,7 +18,7 @@ func (t *task) noteDecided() {
 		switch c := it.count; {
 		case c.early != "":
 			if c.earlyBy == it.planned.limit {
-				t.e.cfg.Decided(t.now, quota.Usage{Key: it.ask.Key, Denied: it.deniedCost()})
+				t.e.cfg.Decided(t.now, quota.Usage{Key: it.ask.Key, Denied: it.deniedHits()})
 			}
 		case it.budget: // the leader learns of budgets from bookings, and through Config.Denied
 		case c.charged || it.over():
@@ -39,12 +39,12 @@ func (e *Enforcer) noteRepeat(now time.Duration, it *item) {
 func (it *item) usage() quota.Usage {
 	u := quota.Usage{Key: it.ask.Key, Level: it.v.Level, Burst: it.v.Capacity.Burst}
 	if it.over() {
-		u.Denied = it.deniedCost()
+		u.Denied = it.deniedHits()
 	} else {
 		u.Admitted = max(0, it.ask.Cost)
 	}
 	return u
 }
 
-// deniedCost returns what a denial counts as. A denied cost of 0 counts as one hit.
-func (it *item) deniedCost() quota.Tokens { return max(it.ask.Cost, it.limit.Cost(quota.Token)) }
+// deniedHits returns what a denial counts as. A denied cost of 0 counts as one hit.
+func (it *item) deniedHits() quota.Tokens { return max(it.ask.Cost, it.limit.Cost(quota.Token)) }

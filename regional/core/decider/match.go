@@ -2,6 +2,7 @@ package decider
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
@@ -12,8 +13,9 @@ import (
 )
 
 // match is the first stage: it finds the limits that apply to a request. It runs again if the rules were stale.
-func (t *task) match() stage {
+func (t *task) match(ctx context.Context) stage {
 	t.planBy(t.snap)
+	t.applyDeniedCosts(ctx)
 	switch {
 	case t.restarts > 0:
 		t.path, t.resumed = slowPath, t.waited > 0
@@ -61,24 +63,22 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *enforce.Request,
 		switch d := &p.descriptors[i]; {
 		case d.rule == nil || d.replaced:
 		case d.limit == nil && d.rule.Unlimited:
-			p.noteUnlimited(d)
+			p.noteNeverDenies(d)
 		case d.limit != nil || len(d.rule.Limits) > 0:
 			m.add(d, i)
 		}
 	}
-	if req.Untrusted && m.changesBills() {
+	if req.Trust != enforce.Trusted && m.changesBills() {
 		p.refusal = enforce.ErrUntrustedCost
 	}
 	if p.refusal != nil {
 		p.refuse(p.refusal)
 		return
 	}
-	if req.LooksFirst {
-		m.markSpent()
-	}
 	m.markDeclaredCosts()
 	for c, q := range p.all() {
 		m.prepare(c, q)
+		m.offsetRefund(c, q)
 	}
 }
 
@@ -86,7 +86,7 @@ func makePlan(e *Enforcer, s *snapshot, now time.Duration, req *enforce.Request,
 func (m *matcher) findRules() {
 	replaces := false
 	for i := range m.req.Descriptors {
-		m.descriptors = append(m.descriptors, planned{claim: -1})
+		m.descriptors = append(m.descriptors, planned{claim: -1, stated: statementOf(m.req, &m.req.Descriptors[i])})
 		d := &m.descriptors[i]
 		if from := &m.req.Descriptors[i]; from.Digests == nil {
 			m.findRule(d, from)
@@ -192,8 +192,8 @@ func (m *matcher) add(d *planned, index int) {
 	if hasMeters {
 		m.addMeters(d, index)
 	}
-	if d.claim < 0 && d.servesOverage() {
-		m.noteUnlimited(d)
+	if d.claim < 0 && d.servesOverage() || d.claim >= 0 && d.rule.Shadow {
+		m.noteNeverDenies(d)
 	}
 }
 
@@ -203,11 +203,12 @@ func (m *matcher) claimOf(d *planned, key claimKey, first int, cost quota.Tokens
 	if at := m.same(d.rule, key); at >= 0 && m.hasKeysOf(&m.claims[at], m.questions[first:]) {
 		m.questions = m.questions[:first]
 		m.claims[at].cost = max(-quota.MaxTokens, min(m.claims[at].cost+cost, quota.MaxTokens))
+		m.claims[at].stated = max(m.claims[at].stated, d.stated)
 		return at, false
 	}
 	m.claims = append(m.claims, claim{
 		rule: d.rule, quota: d.isAlternative, group: key.group, isCheck: m.req.Mode == enforce.CheckOnly,
-		cost: cost, first: first, n: len(m.questions) - first,
+		cost: cost, stated: d.stated, first: first, n: len(m.questions) - first,
 	})
 	return len(m.claims) - 1, true
 }
@@ -286,21 +287,6 @@ func (p *plan) hasKeysOf(c *claim, questions []question) bool {
 
 func (p *plan) keyOf(c *claim) claimKey { return claimKey{p.questions[c.first].ask.Key, c.group} }
 
-// markSpent counts the request's probes and explicit costs for each rule. Where a gateway probes before the work and
-// reports the cost afterwards, it marks that cost as already spent: see afterwards_probes.go.
-func (m *matcher) markSpent() {
-	for i := range m.descriptors {
-		switch d := &m.descriptors[i]; {
-		case d.claim < 0:
-		case looksAt(m.req, i):
-			m.e.looks.at(d.rule).countProbe(m.now)
-		case statesCost(m.req, i):
-			c := &m.claims[d.claim]
-			c.spent = m.e.looks.countCharge(d.rule, m.now) || c.spent
-		}
-	}
-}
-
 // prepare fills in the ask of a question. It also sets c.early if the claim is denied whatever the store holds: the
 // limit is 0, the cost exceeds the whole limit, or the coordinators do not know the region.
 func (m *matcher) prepare(c *claim, q *question) {
@@ -312,10 +298,13 @@ func (m *matcher) prepare(c *claim, q *question) {
 	}
 	q.ask.Cost, q.ask.Debt, q.ask.Mode = l.Cost(c.cost), l.MaxDebt, ModeOf(l)
 	q.ask.Settle = m.req.Settle || l.Settle && c.cost > 0 && !c.isCheck
-	if q.after && m.req.Mode == enforce.ConsumeOnly { // even a limit of 0 must not keep the others from the store
-		q.ask.Settle = true
+	switch {
+	case q.onDenial != isSpent && m.countsUnbilled(c, q):
+		q.onDenial = countsUnbilled
+	case q.onDenial == isSpent && m.req.Mode == enforce.ConsumeOnly:
+		q.ask.Settle = true // even a limit of 0 must not keep the others from the store
 	}
-	spent := m.req.Settle || m.skipsCheck(c, q)
+	spent := m.req.Settle || m.skipsCheck(q)
 	if mayOwe(q, m.req) && (spent && c.cost > 0 || c.cost == 0) {
 		*q = q.owing(spent)
 	}
@@ -365,7 +354,6 @@ func (e *Enforcer) AppendKeys(keys []quota.Key, now time.Duration, req enforce.R
 	if err != nil {
 		return keys
 	}
-	req.LooksFirst = false // or planning would record the request as a look or as its cost
 	t := e.newTask(now, s, &req)
 	defer e.tasks.Put(t)
 	makePlan(e, s, now, &t.req, &t.plan)

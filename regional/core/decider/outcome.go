@@ -60,11 +60,10 @@ type group struct {
 // count is the outcome of a claim: one cost against all limits of a rule, which are charged together.
 type count struct {
 	*claim
-	items         []item
-	quotaGroup    *quotaGroup // nil outside of one
-	charged       bool
-	billed        bool // shadow mode has served it, and only its budgets are charged
-	spentInRegion bool // checks of cost 0 at other agents show that this cost is reported afterwards
+	items      []item
+	quotaGroup *quotaGroup // nil outside of one
+	charged    bool
+	billed     bool // shadow mode has served it, and only its budgets are charged
 }
 
 // item is the outcome of a question: one cost against one limit of one key.
@@ -107,7 +106,7 @@ const (
 	// The remaining states are denials.
 	short     // its bucket lacks the cost, or a policy denies
 	tooLate   // its delay would be too long: see delay.go
-	overdrawn // its cost was already spent and is charged, but was more than was left: see afterwards.go
+	overdrawn // its cost was already spent and is charged, but was more than was left: see spent.go
 )
 
 // basis says where the verdict of an item is from.
@@ -190,9 +189,6 @@ func (c *count) open() bool { return !c.charged && !c.isOut() }
 
 // pays reports whether the count is to be charged if its request is admitted.
 func (c *count) pays() bool { return !c.isCheck && !c.isOut() }
-
-// isProbed reports whether the rule's callers probe before the work, and report this cost afterwards.
-func (c *count) isProbed() bool { return c.spent || c.spentInRegion }
 
 func (it *item) over() bool { return it.state >= short }
 

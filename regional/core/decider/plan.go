@@ -63,6 +63,7 @@ type planned struct {
 	entries  []rules.Entry // as the rule spells them
 	claim    int           // index in claims, and in the outcome's counts; -1 when nothing is counted
 	replaced bool
+	stated   statement
 	metered  bool // meters count it, by claims of their own
 	// isSkipped says that it has no rule, because that would have stored a secret.
 	isSkipped bool
@@ -87,19 +88,48 @@ type claim struct {
 	group    groupNumber  // 0 for a meter, which groups can share
 	isCheck  bool         // the request is enforce.CheckOnly
 	cost     quota.Tokens // a token for each hit, see Limit.Cost
-	spent    bool         // this agent knows that the cost is already spent: see afterwards.go
-	first, n int          // its questions
-	// early is the reason if it is denied without asking the store: ZeroLimit, BurstExceeded or UnknownRegion.
-	// earlyBy is the limit that denies.
-	early   enforce.Reason
-	earlyBy *rules.Limit
+	stated   statement
+	first, n int // its questions
+	// early is the reason if it is denied without asking the store: ZeroLimit, BurstExceeded, UnknownRegion, or
+	// GlobalExhausted for a probe that must wait for earlyRetry (denied_probes.go). earlyBy is the limit that denies.
+	early      enforce.Reason
+	earlyBy    *rules.Limit
+	earlyRetry time.Duration
+}
+
+// statement says what a descriptor of Envoy's protocol has as its hits. A claim has the highest of its descriptors.
+type statement uint8
+
+const (
+	statesNothing statement = iota // also on any other protocol
+	statesProbe
+	statesRefund
+	statesCost
+)
+
+func statementOf(r *enforce.Request, d *enforce.Descriptor) statement {
+	switch {
+	case !r.FromEnvoy:
+	case d.Refund:
+		return statesRefund
+	case r.Mode != enforce.CheckAndConsume:
+	case d.Hits != nil && *d.Hits == 0:
+		return statesProbe
+	case d.Hits != nil, r.Hits > 0:
+		return statesCost
+	}
+	return statesNothing
 }
 
 // question is what is asked of one limit. A stage that has to ask something else makes a new question.
 type question struct {
-	limit  *rules.Limit
-	budget bool // the coordinators count the limit: see budgets.go
-	after  bool // the cost is spent according to `costs: after`, or to the request's mode: see spent.go
+	limit    *rules.Limit
+	budget   bool // the coordinators count the limit: see budgets.go
+	onDenial onDenial
+	// deniedCost is the cost that the key was denied before this probe: see denied_probes.go.
+	deniedCost quota.Tokens
+	// offset is the part of a refund that is left out of ask: see denied_refunds.go.
+	offset quota.Tokens
 	// purpose and treatment are set only for a budget: see purpose.go.
 	purpose   usage.Purpose
 	treatment usage.Treatment
@@ -110,18 +140,17 @@ type question struct {
 	copies    cache.Handle // of its bucket, when the request was planned
 }
 
-// owing returns the question for a bucket that may owe what is already spent, and a look that sees it. A sliding window has no debts,
-// so it charges what is free.
+// owing returns the question for a bucket that may owe what is already spent, or for a probe, which must see a debt.
 func (q question) owing(spent bool) question {
 	q.ask.Settle, q.ask.Debt = q.ask.Settle || spent, q.limit.SpentDebt()
-	if q.after {
+	if q.onDenial == isSpent {
 		q.ask.Debt = q.limit.LateDebt()
-	}
-	if q.limit.Window > 0 && !spent {
-		q.ask.Debt = 1 // any, so that the look is denied if no slot is free
 	}
 	return q
 }
+
+// need returns the headroom that a budget requires.
+func (q *question) need() quota.Tokens { return max(need(&q.ask), q.deniedCost) }
 
 // maxWait is the longest time that the limit can ask a client to wait: until the end of its fixed
 // window, or the time that it needs.

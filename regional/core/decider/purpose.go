@@ -25,7 +25,7 @@ func (t *task) purposeOf(c *claim, q *question) usage.Purpose {
 		return usage.FinalCost
 	case t.req.Accounts != nil, t.req.AfterReserve:
 		return usage.Settlement
-	case t.req.Settle, q.after:
+	case t.req.Settle, q.onDenial == isSpent:
 		return usage.Adjustment
 	}
 	return usage.Admission

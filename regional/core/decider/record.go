@@ -38,16 +38,33 @@ func (t *task) dueCharge(ctx context.Context, it *item) (q question, isDue bool)
 	case c.charged || it.ask.Cost == 0:
 	case c.meter:
 		return *it.question, t.isBilled(ctx, it)
-	case c.early == enforce.UnknownRegion && !(it.budget && it.after):
+	case c.early == enforce.UnknownRegion && !(it.budget && it.onDenial == isSpent):
 	case it.isShadowBudget():
 		return it.owing(true), t.isBilled(ctx, it)
-	case it.countsDenied():
-		return it.owing(true), mayOwe(it.question, &t.req)
-	case it.budget:
+	case !mayOwe(it.question, &t.req):
+	case it.chargesDenied():
+		return it.owing(true), true
+	case it.onDenial == countsUnbilled:
 		return t.forfeitOf(it)
 	}
 	return q, false
 }
+
+// forfeitOf returns the charge that counts a denied cost against a budget without a bill. It takes at most what is
+// left. A customer with a balance is spared, because their next requests would be paid from it. So is everybody while
+// the region is partitioned, because it then also denies customers who are below their limits.
+func (t *task) forfeitOf(it *item) (q question, isDue bool) {
+	q = *it.question
+	q.ask.Debt = 0
+	q.ask.Settle = true
+	q.treatment = usage.Capped
+	q.hold.until = usage.Forfeit
+	isSpared := it.limit.Prepaid() || it.account.Terms.Balance > 0 || !t.e.connected(t.snap.now())
+	isUsedUp := it.basis != unasked && it.account.left() <= 0
+	return q, !isSpared && !isUsedUp
+}
+
+func (q *question) isForfeit() bool { return q.hold.until == usage.Forfeit }
 
 // isBilled reports whether a meter or a shadow budget records its cost. A request for new work counts only if it is
 // served, and its caller is still waiting.
@@ -149,7 +166,7 @@ func (t *task) noteFailure(ctx context.Context, res *enforce.TakeResult, err err
 func (t *task) recordInMemory(ctx context.Context) {
 	for _, c := range t.dueCharges(ctx) {
 		switch it := c.item; {
-		case c.isForfeit(): // the fallback may not know the customer's balance
+		case c.isForfeit(): // as in a partition, the customer may be below their limits
 		case it.budget:
 			v := t.chargeBudgetInMemory(it.account, &c.question)
 			t.showCharge(&c, &v)

@@ -29,11 +29,16 @@ func (m *matcher) guardSecrets(d *planned, secrets []string) {
 	*d = planned{claim: -1, isSkipped: true}
 }
 
-// changesBills reports whether the plan does more to a budget than to charge it one hit. Rules in the dialect
-// envoyproxy are exempt, because Envoy AI Gateway cannot send a token.
+// needsProof reports whether a caller without a proof may only charge one hit to the budgets of a rule. Rules in the
+// envoyproxy dialect that bill nothing are exempt, because Envoy AI Gateway cannot send a token.
+func (m *matcher) needsProof(r *rules.Rule) bool {
+	return r.Bills() || m.req.Trust == enforce.Untrusted && !r.AsEnvoyproxy()
+}
+
+// changesBills reports whether the plan does more than to charge one hit to a budget that needs a proof.
 func (m *matcher) changesBills() bool {
 	for i := range m.descriptors {
-		if d := &m.descriptors[i]; m.overridesBudget(d) && !d.rule.AsEnvoyproxy() {
+		if d := &m.descriptors[i]; m.overridesBudget(d) && m.needsProof(d.rule) {
 			return true
 		}
 	}
@@ -41,7 +46,7 @@ func (m *matcher) changesBills() bool {
 	for i := range m.claims {
 		c := &m.claims[i] // it has the sum of equal descriptors
 		isCostly := c.cost > quota.Token || m.req.Mode == enforce.ConsumeOnly
-		if isCostly && !c.rule.AsEnvoyproxy() && slices.ContainsFunc(m.questions[c.first:c.first+c.n], isBudget) {
+		if isCostly && m.needsProof(c.rule) && slices.ContainsFunc(m.questions[c.first:c.first+c.n], isBudget) {
 			return true
 		}
 	}

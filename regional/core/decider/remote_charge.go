@@ -91,7 +91,7 @@ func (t *task) isPlainCharge(it *item) bool {
 		return false
 	case l.Shape || l.OnColdStart == rules.OnColdStartAdmit || l.OnDisconnect == rules.OnDisconnectHold:
 		return false
-	case a.Cost <= 0 || a.Debt > 0 || a.Settle || it.countsDenied():
+	case a.Cost <= 0 || a.Debt > 0 || a.Settle || it.chargesDenied():
 		return false
 	case t.req.Reserves || t.req.Waits || t.isCheckOnly():
 		return false

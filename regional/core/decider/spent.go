@@ -9,24 +9,43 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// This file decides whether a cost is spent: whether its work is already done, so that it is charged even if its
-// request is denied. For each limit, the first row that applies holds:
+// This file decides what a denial does with a cost. For each limit, the first row that applies holds:
 //
-//	the mode CheckOnly                      not spent
-//	the mode ConsumeOnly                    spent
-//	costs: before, or settle: false         not spent
-//	costs: after                            spent if above one hit, unless the request reserves or waits
-//	a meter or a shadow budget              spent if that holds for another limit of the request
-//	the rule gets probes (afterwards.go)    may be spent
-//	the envoyproxy dialect                  may be spent if above one hit
-//	otherwise                               not spent
-//
-// "May be spent" is a guess, and a guess is never billed. A rate limit is charged such a cost, as in
-// envoyproxy/ratelimit. A budget at most loses what it has left (budgets_use_up.go), and meters,
-// shadow budgets and balances are not charged.
+//	the mode CheckOnly                takes nothing
+//	the mode ConsumeOnly              is spent
+//	costs: before, or settle: false   takes nothing
+//	costs: after                      is spent if above one hit, unless the request reserves or waits
+//	a meter or a shadow budget        is spent if that holds for another limit of the request, and else takes nothing
+//	the envoyproxy dialect            counts unbilled if above one hit
+//	otherwise                         takes nothing
 
-// markDeclaredCosts sets question.after for the costs that are spent according to `costs: after`, or to the request's
-// mode. If the request has no other costs, it sets plan.reportsOnly.
+// onDenial says what a limit does with the cost of a request that is denied.
+type onDenial uint8
+
+const (
+	takesNothing onDenial = iota
+	// countsUnbilled is charged to a rate limit, as in envoyproxy/ratelimit. A budget forfeits it: see forfeitOf.
+	countsUnbilled
+	// isSpent is for work that is already done, and so is charged and billed.
+	isSpent
+)
+
+// countsUnbilled reports whether the dialect counts the denied cost of a question that is not spent. A caller who
+// reserves or waits will ask again, and must not use up a budget with that.
+func (m *matcher) countsUnbilled(c *claim, q *question) bool {
+	if !q.limit.CountsDenied || c.cost <= quota.Token || c.isCheck || c.meter {
+		return false
+	}
+	return !q.budget || !m.req.Reserves && !m.req.Waits
+}
+
+// chargesDenied reports whether a limit is charged the whole cost although the request is denied.
+func (q *question) chargesDenied() bool {
+	return q.onDenial == isSpent || q.onDenial == countsUnbilled && !q.budget
+}
+
+// markDeclaredCosts marks the costs that are spent according to `costs: after`, or to the request's mode. If the
+// request has no other costs, it sets plan.reportsOnly.
 func (m *matcher) markDeclaredCosts() {
 	if m.req.Mode != enforce.CheckAndConsume {
 		m.markConsumed()
@@ -36,14 +55,11 @@ func (m *matcher) markDeclaredCosts() {
 		return
 	}
 	m.reportsOnly = true
-	for i := range m.claims {
-		c := &m.claims[i]
-		for j := range c.n {
-			q := &m.questions[c.first+j]
-			q.after = c.cost > quota.Token && (q.limit.CostsAfter() || followsRequest(c, q))
-			if c.cost != 0 && !q.after {
-				m.reportsOnly = false
-			}
+	for c, q := range m.all() {
+		if c.cost > quota.Token && (q.limit.CostsAfter() || followsRequest(c, q)) {
+			q.onDenial = isSpent
+		} else if c.cost != 0 {
+			m.reportsOnly = false
 		}
 	}
 }
@@ -52,22 +68,18 @@ func (m *matcher) markDeclaredCosts() {
 // spent too, because a probe could deny the store call for the others.
 func (m *matcher) markConsumed() {
 	m.reportsOnly = m.req.Mode == enforce.ConsumeOnly
-	for i := range m.claims {
-		c := &m.claims[i]
-		for j := range c.n {
-			m.questions[c.first+j].after = m.reportsOnly && c.cost >= 0
+	for c, q := range m.all() {
+		if m.reportsOnly && c.cost >= 0 {
+			q.onDenial = isSpent
 		}
 	}
 }
 
 // declaresSpentCost reports whether a limit with `costs: after` gets more than one hit.
 func (p *plan) declaresSpentCost() bool {
-	for i := range p.claims {
-		c := &p.claims[i]
-		for j := range c.n {
-			if c.cost > quota.Token && p.questions[c.first+j].limit.CostsAfter() {
-				return true
-			}
+	for c, q := range p.all() {
+		if c.cost > quota.Token && q.limit.CostsAfter() {
+			return true
 		}
 	}
 	return false
@@ -80,26 +92,34 @@ func followsRequest(c *claim, q *question) bool {
 
 // skipsCheck reports whether a cost is charged as debt in the first store call. That call then succeeds whatever is
 // left. So a cost is checked first if the request has others that a denial must leave uncharged.
-func (p *plan) skipsCheck(c *claim, q *question) bool {
-	if q.after && p.reportsOnly {
-		return true
+func (p *plan) skipsCheck(q *question) bool { return q.onDenial == isSpent && p.reportsOnly }
+
+// denyOverdrawn denies the costs that have skipped their check, and were more than their limit had left. They stay
+// charged.
+func (t *task) denyOverdrawn() {
+	for i := range t.items {
+		it := &t.items[i]
+		if it.onDenial == isSpent && !it.limit.Settle && it.count.charged && it.ask.Settle && t.tookMoreThanTheRest(it) {
+			it.state, it.v.Retry = overdrawn, 1
+			if wait, ok := it.v.Capacity.TimeTo(it.v.Level, 1); ok {
+				it.v.Retry = max(1, wait)
+			}
+		}
 	}
-	return c.spent && !q.limit.AsksFirst && !p.hasBudgets()
 }
 
-// hasBudgets reports whether the request is charged to a budget or a meter.
-func (p *plan) hasBudgets() bool {
-	return slices.ContainsFunc(p.questions, func(q question) bool { return q.budget })
+// tookMoreThanTheRest reports whether a cost that was settled was more than its limit had left. For a rate limit
+// that is the region's bucket, unless the request has said that it needs no admission.
+func (t *task) tookMoreThanTheRest(it *item) bool {
+	left := it.v.Level
+	if it.budget || t.req.Mode == enforce.ConsumeOnly {
+		left = it.leftOfLimit()
+	}
+	return left < 0 || it.v.Uncharged > 0 || it.isZeroRate()
 }
 
-// mayBeSpent reports whether the rule's probes or its dialect suggest that an item's cost is for work that is done.
-func (it *item) mayBeSpent() bool {
-	followsProbe := it.count.isProbed() && !it.limit.AsksFirst
-	return followsProbe || it.limit.CountsDenied && it.count.cost > quota.Token && !it.count.isCheck
-}
-
-// countsDenied reports whether a limit is charged the whole cost although the request is denied.
-func (it *item) countsDenied() bool { return it.after || !it.budget && it.mayBeSpent() }
+// isZeroRate reports whether an item is a rate limit of 0, which denies even a cost of 0.
+func (it *item) isZeroRate() bool { return !it.budget && it.limit.Burst <= 0 }
 
 // Under `costs: after`, a gateway reports the cost of a call that it has already served. Such a late cost must not be
 // dropped like a check when the gateway hangs up, or when the customer has earned a ban meanwhile. An operator's block
@@ -112,7 +132,6 @@ func (e *Enforcer) HasLateCost(now time.Duration, req enforce.Request) bool {
 	if err != nil || req.Mode != enforce.ConsumeOnly && !exceedsOneHit(&req) {
 		return false
 	}
-	req.LooksFirst = false // or planning would record the request as a look or as its cost
 	t := e.newTask(now, s, &req)
 	defer e.tasks.Put(t)
 	makePlan(e, s, now, &t.req, &t.plan)
@@ -130,7 +149,7 @@ func exceedsOneHit(r *enforce.Request) bool {
 }
 
 func (p *plan) hasLateCost() bool {
-	return slices.ContainsFunc(p.questions, func(q question) bool { return q.after })
+	return slices.ContainsFunc(p.questions, func(q question) bool { return q.onDenial == isSpent })
 }
 
 // detach returns the context for the stages of a task. If it has only late costs, the store's timeout replaces the
@@ -162,7 +181,7 @@ func (p *plan) keepOnlyLateCosts() {
 	for i := range p.questions {
 		q := &p.questions[i]
 		*q = q.owing(true)
-		if !q.after {
+		if q.onDenial != isSpent {
 			q.ask.Cost = 0
 		}
 	}

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/core/budget"
 	"github.com/quorate/quorate/coordinator/quota"
@@ -133,7 +133,7 @@ func TestOnlyMaxDebtCapsASettlement(t *testing.T) {
 	}
 }
 
-func TestAGuessOnlyUsesUpTheRestOfABudget(t *testing.T) {
+func TestTheDialectUsesUpOnlyTheRestOfABudget(t *testing.T) {
 	for _, kind := range []string{"strict", "local", "capped"} {
 		w := newAccountWorld(t, "")
 		for _, step := range []struct{ hits, want uint64 }{{1, 1}, {700, 701}, {1, 702}, {700, 1000}, {700, 1000}} {
@@ -148,90 +148,79 @@ func TestAGuessOnlyUsesUpTheRestOfABudget(t *testing.T) {
 	}
 }
 
-// guesses has the two reasons to suppose that a cost is spent. Each returns a world, and how its gateway sends a cost.
-var guesses = map[string]func(*testing.T) (*budgetWorld, func(uint32, ...enforce.Descriptor) enforce.Decision){
-	"dialect": func(t *testing.T) (*budgetWorld, func(uint32, ...enforce.Descriptor) enforce.Decision) {
-		w := newAccountWorld(t, "")
-		return w, w.gateway
-	},
-	"probes": func(t *testing.T) (*budgetWorld, func(uint32, ...enforce.Descriptor) enforce.Decision) {
-		withoutDialect := strings.NewReplacer("dialect: envoyproxy", "",
-			"1000, quota: {enforcement: local_first", "1000, quota: {algorithm: fixed_window, enforcement: local_first",
-			"month, requests_per_unit: 1000}}", "month, requests_per_unit: 1000, quota: {algorithm: fixed_window}}}")
-		w := newWorldOf(t, withoutDialect.Replace(accountRules))
-		return w, func(hits uint32, ds ...enforce.Descriptor) enforce.Decision {
-			for _, probe := range ds {
-				probe.Hits = new(uint64(0))
-				w.gateway(0, probe)
-			}
-			return w.gateway(hits, ds...)
-		}
-	},
-}
-
-func TestAGuessIsNeverBilledAndStopsTheNextProbe(t *testing.T) {
-	for _, kind := range []string{"strict", "local"} {
-		w, send := guesses["probes"](t)
-		w.want("a cost that fits", false, send(100, d(kind+"=a")))
-		w.want("a cost above the limit", true, send(5000, d(kind+"=a")))
-		w.want("the next probe", true, w.gateway(0, d(kind+"=a", 0)))
-		w.book()
-		w.wantStatus(w.gateway(0, d(kind+"=a", 0)), true, enforce.GlobalExhausted, 0)
-		if u := w.books.Usage(keyOfKind(kind)); u.Period().Charged != quota.Whole(100) || u.Used != quota.Whole(1000) {
-			t.Errorf("%s is charged %v, and has used %v", kind, u.Period().Charged, u.Used)
-		}
-	}
-}
-
-func TestAGuessIsNotBilledIfAnotherLimitDenies(t *testing.T) {
-	for guess, start := range guesses {
-		for _, kind := range accountKinds {
-			for _, storeErr := range []error{nil, enforce.ErrStoreDown} {
-				t.Run(fmt.Sprint(guess, " ", kind, " ", storeErr), func(t *testing.T) {
-					w, send := start(t)
-					w.fail = storeErr
-					w.want("a limit of 0", true, send(700, d("closed=a"), d(kind+"=a")))
-					w.want("a rate limit", true, send(700, d("calls=a"), d(kind+"=a")))
-					w.fail = nil
-					w.book()
-					w.wantCounted(keyOfKind(kind), 0)
-				})
-			}
-		}
-	}
-}
-
-func TestAGuessReachesNoMeterAndNoShadowBudget(t *testing.T) {
-	for guess, start := range guesses {
-		for _, kind := range []string{"rate", "strict", "local", "bucket", "sliding"} {
-			t.Run(guess+" "+kind, func(t *testing.T) {
-				w, send := start(t)
-				for i := range 4 {
-					w.want("a cost of 700", i > 0, send(700, d(kind+"=a"), d("meter=a"), d("soft=a")))
+func TestTheDialectCountsADeniedCostAgainstAllBudgetsWithoutABill(t *testing.T) {
+	for _, kind := range []string{"strict", "local", "open", "bucket", "sliding"} {
+		for _, denier := range []string{"closed=a", "calls=a", "rate=spent"} {
+			t.Run(kind+" "+denier, func(t *testing.T) {
+				w := newAccountWorld(t, "")
+				w.gateway(1000, d("rate=spent"))
+				for _, want := range []int64{400, 800, 1000} {
+					w.want("another limit", true, w.gateway(400, d(denier), d(kind+"=a"), d("meter=a"), d("soft=a")))
+					w.wantCounted(keyOfKind(kind), want)
 				}
-				refills := kind == "bucket"
-				w.want("the next probe", !refills, w.gateway(0, d(kind+"=a", 0)))
-				w.wantCounted("api|meter=a", 700)
-				w.wantCounted("api|soft=a", 700)
-				if kind != "rate" {
-					w.wantCounted(keyOfKind(kind), 1000)
+				w.want("the next request", true, w.gateway(1, d(kind+"=a")))
+				for kind, billed := range w.billed([]string{kind, "meter", "soft"}) {
+					if billed != 0 {
+						t.Errorf("%s is billed %v", kind, billed)
+					}
 				}
+				w.wantCounted("api|soft=a", 0)
 			})
 		}
 	}
 }
 
-func TestAGuessTakesNothingFromACustomerWithABalance(t *testing.T) {
-	for guess, start := range guesses {
+func TestABudgetForfeitsNothingInAnOutageOrAPartition(t *testing.T) {
+	for name, fault := range map[string]func(*budgetWorld){
+		"outage": func(w *budgetWorld) { w.fail = enforce.ErrStoreDown },
+		"partition": func(w *budgetWorld) {
+			w.now += time.Minute
+			w.read()
+		},
+	} {
+		for _, kind := range []string{"strict", "local"} {
+			t.Run(name+" "+kind, func(t *testing.T) {
+				w := newAccountWorld(t, "")
+				fault(w)
+				w.want("a rate limit", true, w.gateway(700, d("calls=a"), d(kind+"=a")))
+				w.fail = nil
+				w.wantCounted(keyOfKind(kind), 0)
+			})
+		}
+	}
+}
+
+// Beside a limit of 0, the agent does not read the budget, so only the books know the balance.
+func TestTheDialectTakesNothingFromACustomerWithABalance(t *testing.T) {
+	for _, others := range [][]enforce.Descriptor{nil, {d("closed=a")}} {
 		for _, kind := range []string{"credit", "localcredit", "strict", "local"} {
-			t.Run(guess+" "+kind, func(t *testing.T) {
-				w, send := start(t)
+			t.Run(fmt.Sprint(kind, " ", len(others)), func(t *testing.T) {
+				w := newAccountWorld(t, "")
 				w.amend(budget.Change{Key: keyOfKind(kind), ID: "order", TopUp: quota.Whole(500)})
-				w.want("more than plan and balance", true, send(2000, d(kind+"=a")))
+				w.want("more than plan and balance", true, w.gateway(2000, append(others, d(kind+"=a"))...))
 				w.wantCounted(keyOfKind(kind), 0)
 				w.want("the whole balance", false, w.decide(500, d(kind+"=a")))
 			})
 		}
+	}
+}
+
+// A region has a part of a strict window, and a late cost may be far larger.
+func TestASlidingWindowCountsAWholeLateCost(t *testing.T) {
+	const window = "{unit: hour, requests_per_unit: 10000, quota: {algorithm: sliding_window_log, standing_share: 0.1}}"
+	for head, mode := range map[string]enforce.Mode{"": enforce.ConsumeOnly, "costs: after": 0, "dialect: envoyproxy": 0} {
+		w := newWorld(t, head+"\ndomain: api\ndescriptors: [{key: team, rate_limit: "+window+"}]")
+		req := enforce.Request{Domain: "api", Descriptors: []enforce.Descriptor{d("team=a", 25_000)}, Mode: mode}
+		if dec, err := w.e.Decide(t.Context(), w.now, req); err != nil || dec.Statuses[0].Uncharged != 0 {
+			t.Errorf("%q: have %+v, %v", head, dec, err)
+		}
+		w.now += 59 * time.Minute
+		w.connect(1)
+		w.grant(key(w, d("team=a")), 1, 1, 1, quota.Whole(9000))
+		w.want(head+": with the whole limit", true, w.gateway(0, d("team=a", 0)))
+		w.now += 2 * time.Minute
+		w.connect(1)
+		w.want(head+": after the window", false, w.gateway(0, d("team=a", 0)))
 	}
 }
 
@@ -292,7 +281,7 @@ func (w *budgetWorld) decideAfterHangUp(ds ...enforce.Descriptor) error {
 	w.e.cfg.Store = cancellableStore{w.e.cfg.Store}
 	ctx, hangUp := context.WithCancel(w.t.Context())
 	hangUp()
-	_, err := w.e.Decide(ctx, w.now, enforce.Request{Domain: "api", Descriptors: ds, LooksFirst: true})
+	_, err := w.e.Decide(ctx, w.now, enforce.Request{Domain: "api", Descriptors: ds, FromEnvoy: true})
 	return err
 }
 

@@ -73,6 +73,7 @@ func (t *task) fallBack(ctx context.Context) stage {
 		t.timeout = callerGone
 	}
 	t.degrade()
+	t.applyDeniedCosts(ctx) // to a new plan, if the rules have changed
 	t.decideLocally(paidOnly)
 	if t.over() {
 		if next, ok := t.chargeWithoutSession(ctx); ok {

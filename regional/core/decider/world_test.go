@@ -22,8 +22,6 @@ import (
 // world is one region with one agent: the reference store behind the port,
 // virtual time, and faults on demand.
 type world struct {
-	probes storedTallies
-
 	t   testing.TB
 	e   *Enforcer
 	mu  sync.Mutex
@@ -323,40 +321,6 @@ func key(w *world, d enforce.Descriptor) quota.Key {
 		w.t.Fatal("no rule matches")
 	}
 	return r.Key("api", d.Entries, 0)
-}
-
-func (w *world) AddTally(
-	_ context.Context, rule string, more enforce.ProbeCounts,
-) (enforce.ProbeCounts, time.Duration, error) {
-	if w.fail != nil {
-		return enforce.ProbeCounts{}, 0, w.fail
-	}
-	return w.probes.add(w.now, rule, more)
-}
-
-// storedTallies are the tallies of a store, with the time of each rule's last probe.
-type storedTallies struct {
-	sums map[string]enforce.ProbeCounts
-	last map[string]time.Duration
-}
-
-func (s *storedTallies) add(
-	now time.Duration, rule string, more enforce.ProbeCounts,
-) (enforce.ProbeCounts, time.Duration, error) {
-	if s.sums == nil {
-		s.sums = map[string]enforce.ProbeCounts{}
-		s.last = map[string]time.Duration{}
-	}
-	if now-s.last[rule] >= enforce.ProbeCountsLife {
-		delete(s.sums, rule)
-	}
-	if more.Looks > 0 {
-		s.last[rule] = now
-	} else if s.sums[rule].Looks == 0 {
-		return enforce.ProbeCounts{}, 0, nil
-	}
-	s.sums[rule] = s.sums[rule].Add(more)
-	return s.sums[rule], now - s.last[rule], nil
 }
 
 func withDefaultTiming(c *Config) { c.Timing = quota.DefaultTiming() }

@@ -1,8 +1,9 @@
 // Package access decides what the clients of an agent may do.
 //
 // Anybody who reaches a port may check. A refund can undo any limit, so settlements and negative hits need a client
-// token, a foreign certificate, or one with the role operator or client. If the agent has a token, costs and overrides
-// for budgets need the same proof. A scoped certificate is good only in its domain, and a revoked one nowhere.
+// token, a foreign certificate, or one with the role operator or client. Costs and overrides for a rule that bills
+// need the same proof, and if the agent has a token, so do those for other budgets: see enforce.Trust. A scoped
+// certificate is good only in its domain, and a revoked one nowhere.
 package access
 
 import (
@@ -150,13 +151,19 @@ func (p *Policy) Authorize(ctx context.Context, domain string, refunds bool) err
 	return nil
 }
 
-// MayBill reports whether the client in ctx may send costs and overrides for the budgets of a domain.
-func (p *Policy) MayBill(ctx context.Context, domain string) bool {
-	if p.cfg.TrustQuery || !p.tokens.areConfigured() {
-		return true
+// TrustOf returns how far the client in ctx may send costs and overrides for the budgets of a domain.
+func (p *Policy) TrustOf(ctx context.Context, domain string) enforce.Trust {
+	if p.cfg.TrustQuery {
+		return enforce.Trusted
 	}
 	c := clientOf(ctx)
-	return p.hasToken(ctx, c) || p.checkCertificate(c, domain, true) == nil
+	switch {
+	case p.hasToken(ctx, c), p.checkCertificate(c, domain, true) == nil:
+		return enforce.Trusted
+	case p.tokens.areConfigured():
+		return enforce.Untrusted
+	}
+	return enforce.Unverified
 }
 
 // Refuse counts and logs a refusal of the client in ctx, and returns the error for it.

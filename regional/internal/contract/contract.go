@@ -19,6 +19,7 @@ import (
 
 // Store is a complete regional store. It is safe for concurrent use, and each call returns by its context's deadline.
 type Store interface {
+	enforce.DeniedCosts
 	enforce.Store
 	agentloop.Store
 	agentloop.RegionStore

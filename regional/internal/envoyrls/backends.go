@@ -24,6 +24,11 @@ func passedBackends(d *enforce.Decision, of *enforce.Request) *structpb.ListValu
 			skipped[groups[i]] = true
 		}
 	}
+	for i, g := range groups {
+		if s := &d.Statuses[i]; s.Role == enforce.HasRoom && !g.IsZero() { // as under `quota_groups: false`
+			delete(skipped, g)
+		}
+	}
 	list := &structpb.ListValue{}
 	namesBackend := slices.ContainsFunc(groups, func(g rules.QuotaGroup) bool { return !g.IsZero() })
 	if namesBackend && d.Over && slices.ContainsFunc(d.Statuses, deniesBeforeRules) {

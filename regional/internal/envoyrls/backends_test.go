@@ -23,6 +23,7 @@ func TestPassedBackends(t *testing.T) {
 	for _, row := range []struct{ reason, descriptors, backends, metadata string }{
 		{"each pair once, in order", "west:room east:room west:room", "west east", "room"},
 		{"a group that is used up", "east:beside east:over west:room", "west", "room"},
+		{"without quota groups, one bucket is enough", "east:over east:room", "east", "room"},
 		{"all are used up", "east:beside east:over", "", ""},
 		{"an alternative without a group", ":room", "", "room"},
 		{"a shadow rule excludes nothing", "east:shadow", "east", "shadow"},

@@ -24,7 +24,7 @@ func toRequest(m *rls.RateLimitRequest) (enforce.Request, error) {
 	if err := partsOf(m).check(); err != nil {
 		return enforce.Request{}, err
 	}
-	r := enforce.Request{Domain: m.GetDomain(), Hits: m.GetHitsAddend(), LooksFirst: true}
+	r := enforce.Request{Domain: m.GetDomain(), Hits: m.GetHitsAddend(), FromEnvoy: true}
 	for i, d := range m.GetDescriptors() {
 		to := enforce.Descriptor{Refund: d.GetIsNegativeHits()}
 		for _, e := range d.GetEntries() {

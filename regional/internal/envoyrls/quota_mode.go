@@ -22,8 +22,7 @@ var modeNames = [...]string{"DEFAULT", "CHECK_AND_CONSUME", "CHECK", "CONSUME"}
 // ErrQuotaMode means that a request has an unknown quota mode, or one that contradicts its descriptors.
 var ErrQuotaMode = errors.New("unsupported quota mode")
 
-// applyTo sets the mode of a request that has all its descriptors. CHECK and CONSUME say when a cost is spent, so they
-// take no part in guessing that from probes.
+// applyTo sets the mode of a request that has all its descriptors.
 func (m quotaMode) applyTo(r *enforce.Request) error {
 	switch m {
 	case modeDefault, modeCheckAndConsume:
@@ -35,7 +34,6 @@ func (m quotaMode) applyTo(r *enforce.Request) error {
 	default:
 		return fmt.Errorf("%w: %d; use CHECK_AND_CONSUME, CHECK or CONSUME", ErrQuotaMode, m)
 	}
-	r.LooksFirst = false
 	for i := range r.Descriptors {
 		if m == modeCheck && r.Descriptors[i].Refund {
 			return fmt.Errorf("%w: descriptors[%d] has is_negative_hits, which CHECK does not allow; refund with CONSUME",

@@ -73,7 +73,7 @@ func TestAnAnswerRepeatsTheQuotaMode(t *testing.T) {
 		if !bytes.Equal(m.ProtoReflect().GetUnknown(), want) || m.GetStatuses()[0].GetLimitRemaining() != row.remaining {
 			t.Errorf("%s: have %v", row.name, m)
 		}
-		if r := last.Load(); r.Mode != row.mode || r.LooksFirst != (row.number < 2) {
+		if r := last.Load(); r.Mode != row.mode {
 			t.Errorf("%s: have the request %+v", row.name, r)
 		}
 		if kind, _ := new(screen).kindOf(marshalled(t, request)); kind != row.kind {

@@ -21,7 +21,7 @@ func (c *call) read(m []byte) (err error) {
 	r := &c.request
 	was := r.Domain // of the previous request
 	var domain field
-	*r = enforce.Request{Descriptors: r.Descriptors[:0], LooksFirst: true}
+	*r = enforce.Request{Descriptors: r.Descriptors[:0], FromEnvoy: true}
 	c.entries, c.parts, c.bad, c.size = c.entries[:0], parts{}, nil, len(m)
 	c.mode = modeDefault
 	c.unknown = c.unknown[:0]

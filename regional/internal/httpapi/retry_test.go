@@ -71,10 +71,6 @@ func (f *frontEnd) Take(_ context.Context, t enforce.Take) (enforce.TakeResult, 
 	return enforce.TakeResult{Now: f.time(), Admitted: admitted, Verdicts: verdicts}, nil
 }
 
-func (f *frontEnd) AddTally(context.Context, string, enforce.ProbeCounts) (enforce.ProbeCounts, time.Duration, error) {
-	return enforce.ProbeCounts{}, 0, nil
-}
-
 func (f *frontEnd) Charge(context.Context, string, []bucket.Charge) error { return nil }
 
 // whole is what a header may hold of a number (K84): digits, no sign, no fraction.

@@ -46,7 +46,7 @@ func reportsCost(r *enforce.Request, d *enforce.Descriptor) bool {
 		return true
 	case d.Hits == nil:
 		return r.Hits > 1
-	case r.LooksFirst:
+	case r.FromEnvoy:
 		return *d.Hits > 0 // Envoy gives a descriptor hits only if it is configured to
 	default:
 		return *d.Hits > 1

@@ -13,12 +13,12 @@ func TestKindOf(t *testing.T) {
 		request enforce.Request
 		want    Kind
 	}{
-		"a check":                 {enforce.Request{Hits: 1, Descriptors: plain, LooksFirst: true}, Check},
+		"a check":                 {enforce.Request{Hits: 1, Descriptors: plain, FromEnvoy: true}, Check},
 		"a client's one hit":      {enforce.Request{Descriptors: hits(1)}, Check},
-		"a probe":                 {enforce.Request{Descriptors: hits(0), LooksFirst: true}, Check},
+		"a probe":                 {enforce.Request{Descriptors: hits(0), FromEnvoy: true}, Check},
 		"an estimate":             {enforce.Request{Descriptors: hits(9), Reserves: true}, Check},
 		"the cost of the request": {enforce.Request{Hits: 9, Descriptors: plain}, Cost},
-		"Envoy's smallest cost":   {enforce.Request{Descriptors: hits(1), LooksFirst: true}, Cost},
+		"Envoy's smallest cost":   {enforce.Request{Descriptors: hits(1), FromEnvoy: true}, Cost},
 		"a refund":                {enforce.Request{Hits: 9, Descriptors: []enforce.Descriptor{{Refund: true}}}, Settlement},
 		"a settlement":            {enforce.Request{Descriptors: hits(9), Settle: true}, Settlement},
 	} {

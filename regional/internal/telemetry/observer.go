@@ -56,11 +56,12 @@ type Observer struct {
 	registerer prometheus.Registerer
 	enforcer   *decider.Enforcer
 
-	log       *slog.Logger
-	denials   *denialLog // nil when denials are not logged
-	unmatched unmatchedLog
-	deadlines deadlineLog
-	sources   sourceLog
+	log        *slog.Logger
+	denials    *denialLog // nil when denials are not logged
+	unmatched  unmatchedLog
+	deadlines  deadlineLog
+	sources    sourceLog
+	undeclared undeclaredCosts
 
 	unboundedLog, failureLog, blocksLog Sampler
 }

@@ -60,6 +60,9 @@ func (l *leader) Send(req quota.SyncRequest) error {
 	if cfg.ShadowDomains != nil {
 		req.ShadowDomains = cfg.ShadowDomains()
 	}
+	if cfg.UndeclaredCosts != nil {
+		req.UndeclaredCosts = cfg.UndeclaredCosts()
+	}
 	if cfg.Obstacle != nil {
 		req.Obstacle = cfg.Obstacle()
 	}

@@ -90,6 +90,8 @@ type Config struct {
 	ShadowDomains func() []string
 	// Settings are reported once on each stream.
 	Settings map[string]string
+	// UndeclaredCosts returns quota.SyncRequest.UndeclaredCosts. It may be nil.
+	UndeclaredCosts func() []string
 	// Access returns the same pointer until the report changes. It may be nil.
 	Access func() *quoratev1.AccessReport
 	// DryRun decides a request without charging it, as decider.Enforcer.Look does. It may be nil.

@@ -21,7 +21,11 @@ type Document struct {
 
 // Sources renders the document as YAML.
 func (d Document) Sources() []quota.Source {
-	text := "domain: " + Domain + "\ndescriptors:\n"
+	text := "domain: " + Domain + "\n"
+	if d.Budget.Gateway.Ungrouped {
+		text += "quota_groups: false\n"
+	}
+	text += "descriptors:\n"
 	for _, descriptors := range [][]string{d.Rate.descriptors(), d.Budget.descriptors(), d.More} {
 		for _, descriptor := range descriptors {
 			text += "  - " + descriptor + "\n"

@@ -22,6 +22,12 @@ var (
 	})
 	Dialect     = add(Feature{Name: "gateways in the envoyproxy dialect", OneIn: 2, Needs: all(Gateways)})
 	QuotaGroups = add(Feature{Name: "gateways with quota groups", OneIn: 2, Needs: all(Gateways)})
+	// UngroupedQuotas sets `quota_groups: false`, so that each rule of GroupRoute is an alternative of its own.
+	UngroupedQuotas = add(Feature{
+		Name: "gateways whose quota groups are turned off", OneIn: 3, Needs: all(QuotaGroups), Not: all(OlderVersion),
+	})
+	// ShadowFallback adds ShadowRoute.
+	ShadowFallback = add(Feature{Name: "gateways with a fallback in shadow mode", OneIn: 2, Needs: all(QuotaGroups)})
 )
 
 // LimitKind says what a rule of the gateway counts with.
@@ -52,6 +58,8 @@ type GatewayLimit struct {
 	Backend string
 	// IsShared says that the rule counts all customers of a model together.
 	IsShared bool
+	// IsShadow says that the rule is in shadow mode.
+	IsShadow bool
 	// Size is a budget's limit, as a multiple of Budget.Requests.
 	Size int
 }
@@ -79,6 +87,9 @@ var GroupRoute = Route{
 	{Kind: RateLimit, Costs: CostsUnset, Backend: "west"},
 }
 
+// ShadowRoute falls back from a member of GroupRoute to a backend whose only rule is in shadow mode.
+var ShadowRoute = Route{GroupRoute[1], {Kind: BudgetLimit, Costs: CostsUnset, Backend: "trial", Size: 1, IsShadow: true}}
+
 // Entries returns the limit's descriptor for a customer who calls a model.
 func (l GatewayLimit) Entries(customer, model string) (entries []rules.Entry) {
 	if l.Backend != "" {
@@ -95,8 +106,9 @@ func (l GatewayLimit) key() string { return fmt.Sprintf("%s_%s", l.Kind, l.Costs
 // Gateway describes the rules of Gateways. It is zero in a world without them.
 type Gateway struct {
 	// RateLimit is the YAML of its rate limits, up to the last key of `quota`.
-	RateLimit       string
-	Dialect, Groups bool
+	RateLimit         string
+	Dialect, Groups   bool
+	Ungrouped, Shadow bool
 }
 
 func (w *World) drawGateway(r *rand.Rand) Gateway {
@@ -108,7 +120,10 @@ func (w *World) drawGateway(r *rand.Rand) Gateway {
 		"unit: minute, requests_per_unit: 200, quota: {algorithm: "+tokenBucket,
 		"unit: minute, requests_per_unit: 200, quota: {algorithm: "+slidingWindow,
 		"unit: minute, requests_per_unit: 200, quota: {algorithm: "+fixedWindow)
-	return Gateway{RateLimit: limit, Dialect: w.Has(Dialect), Groups: w.Has(QuotaGroups)}
+	return Gateway{
+		RateLimit: limit, Dialect: w.Has(Dialect), Groups: w.Has(QuotaGroups),
+		Ungrouped: w.Has(UngroupedQuotas), Shadow: w.Has(ShadowFallback),
+	}
 }
 
 // gatewayRules returns the descriptors of Gateways.
@@ -122,16 +137,19 @@ func (b Budget) gatewayRules() (lines []string) {
 		}
 	}
 	if b.Gateway.Groups {
-		lines = append(lines, b.quotaGroup("east"), b.quotaGroup("west"))
+		lines = append(lines, b.quotaGroup(GroupRoute, "east"), b.quotaGroup(GroupRoute, "west"))
+	}
+	if b.Gateway.Shadow {
+		lines = append(lines, b.quotaGroup(ShadowRoute, "trial"))
 	}
 	return lines
 }
 
-// quotaGroup returns the descriptor of a backend, with the rules that GroupRoute has for it.
-func (b Budget) quotaGroup(backend string) string {
+// quotaGroup returns the descriptor of a backend, with the rules that a route has for it.
+func (b Budget) quotaGroup(route Route, backend string) string {
 	var shared string
 	var perCustomer []string
-	for _, l := range GroupRoute {
+	for _, l := range route {
 		switch {
 		case l.Backend != backend:
 		case l.IsShared:
@@ -160,6 +178,9 @@ func (b Budget) gatewayRule(l GatewayLimit) (rule string) {
 	}
 	if l.Backend != "" {
 		rule += ", quota_mode: true"
+	}
+	if l.IsShadow {
+		rule += ", shadow_mode: true"
 	}
 	if b.Gateway.Dialect {
 		rule += ", dialect: envoyproxy"

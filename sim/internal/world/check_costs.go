@@ -8,7 +8,6 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
-	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // This file checks the promise Declared, for each limit of each request of the gateway. What a limit must be charged
@@ -48,7 +47,7 @@ func (tr *trackedRequest) declaresLateCost() bool {
 // treatmentOf returns what the request must do to a limit, given whether that limit has served it.
 func (tr *trackedRequest) treatmentOf(l draw.GatewayLimit, hasServed bool) treatment {
 	switch {
-	case tr.req.Mode == enforce.CheckOnly, tr.gatewayCost() == 0:
+	case tr.req.Mode == enforce.CheckOnly, tr.gatewayCost() == 0, tr.refundsDenial():
 		return takesNothing
 	case hasServed, tr.declaresLateCost():
 		return takesCost
@@ -58,9 +57,33 @@ func (tr *trackedRequest) treatmentOf(l draw.GatewayLimit, hasServed bool) treat
 	return takesNothing
 }
 
+// refundsDenial reports whether a request of the gateway is a refund. It sends those only for its denied requests.
+func (tr *trackedRequest) refundsDenial() bool { return tr.req.Descriptors[0].Refund }
+
+// needsProof reports whether a request of the gateway must be refused, because its caller has no token.
+func (tr *trackedRequest) needsProof() bool {
+	isCostly := tr.gatewayCost() > quota.Token || tr.req.Mode == enforce.ConsumeOnly
+	guardsBudgets := tr.req.Trust == enforce.Untrusted && !tr.region.w.has(draw.Dialect)
+	isGuarded := func(l draw.GatewayLimit) bool {
+		if l.Kind == draw.MeterLimit {
+			return tr.req.Mode != enforce.CheckOnly
+		}
+		return l.Kind == draw.BudgetLimit && guardsBudgets
+	}
+	return tr.req.Trust != enforce.Trusted && isCostly && slices.ContainsFunc(tr.route, isGuarded)
+}
+
+// alternativeOf returns what identifies the alternative that a rule in quota_mode belongs to.
+func (w *World) alternativeOf(l draw.GatewayLimit) draw.GatewayLimit {
+	if w.has(draw.UngroupedQuotas) {
+		return l
+	}
+	return draw.GatewayLimit{Backend: l.Backend}
+}
+
 // countsDenied reports whether the envoyproxy dialect counts a denied cost against a limit.
 func (w *World) countsDenied(l draw.GatewayLimit) bool {
-	return w.has(draw.Dialect) && l.Costs == draw.CostsUnset && l.Kind != draw.MeterLimit
+	return w.has(draw.Dialect) && l.Costs == draw.CostsUnset && l.Kind != draw.MeterLimit && !l.IsShadow
 }
 
 // takingOf returns what the request has done to the limit of descriptor i.
@@ -86,16 +109,24 @@ func (tr *trackedRequest) keyOf(i int) quota.Key {
 // hasServed reports whether a limit has served the request. Of the quota groups, those have whose first member is
 // charged, so the other members must agree with that one.
 func (tr *trackedRequest) hasServed(l draw.GatewayLimit) bool {
-	if tr.denied() || l.Backend == "" {
+	w := tr.region.w
+	isAlone := l.IsShadow || l.Kind == draw.MeterLimit && w.has(draw.UngroupedQuotas)
+	if tr.denied() || l.Backend == "" || isAlone {
 		return !tr.denied()
 	}
-	first := slices.IndexFunc(tr.route, func(member draw.GatewayLimit) bool { return member.Backend == l.Backend })
-	return tr.takingOf(first).charged > 0
+	isMember := func(other draw.GatewayLimit) bool { return w.alternativeOf(other) == w.alternativeOf(l) }
+	return tr.takingOf(slices.IndexFunc(tr.route, isMember)).charged > 0
 }
 
 // checkDeclared checks a request of the gateway that has a decision.
 func (tr *trackedRequest) checkDeclared() {
 	tr.countDeclared()
+	if tr.needsProof() {
+		tr.violateDeclared("comes without a token")
+	}
+	if tr.denied() && slices.ContainsFunc(tr.route, func(l draw.GatewayLimit) bool { return l.IsShadow }) {
+		tr.violateDeclared("has a fallback in shadow mode")
+	}
 	for i, l := range tr.route {
 		have := tr.takingOf(i)
 		want := tr.treatmentOf(l, tr.hasServed(l))
@@ -103,14 +134,12 @@ func (tr *trackedRequest) checkDeclared() {
 		case tr.fits(l, have, want):
 		case l.Backend != "" && tr.waived > 0 && !tr.denied() && tr.fits(l, have, tr.treatmentOf(l, true)):
 			// The refund of a call in doubt hides that the group's first member was charged.
-		case tr.mayBeGuessed(l) && want == takesNothing && tr.isAtMostCounted(l, have):
-			tr.region.w.tolerances.Apply(tolerance.GuessedCost, tr.keyOf(i))
 		default:
 			tr.violateDeclared("must %s of %s, but has charged %v and forfeited %v",
 				want, tr.keyOf(i), have.charged, have.forfeited)
 		}
 	}
-	isCharge := tr.req.Mode != enforce.CheckOnly && tr.gatewayCost() > 0
+	isCharge := tr.req.Mode != enforce.CheckOnly && tr.gatewayCost() > 0 && !tr.refundsDenial()
 	if isCharge && !tr.denied() && tr.waived == 0 && !slices.ContainsFunc(tr.route, tr.hasServed) {
 		tr.violateDeclared("is charged to none of its quota groups")
 	}
@@ -121,7 +150,7 @@ func (tr *trackedRequest) fits(l draw.GatewayLimit, have taking, want treatment)
 	cost := tr.gatewayCost()
 	switch {
 	case l.Kind == draw.RateLimit:
-		return tr.fitsRate(have, want)
+		return tr.fitsRate(have, want) && !(have.beyondDebt > 0 && tr.isSlidingWindow(l))
 	case want == countsUnbilled:
 		return tr.isAtMostCounted(l, have)
 	case want == takesNothing:
@@ -153,6 +182,14 @@ func (tr *trackedRequest) fitsRate(have taking, want treatment) bool {
 	return least <= have.charged+have.beyondDebt && have.charged <= most
 }
 
+// isSlidingWindow reports whether the request has charged a rate limit that is a sliding window, and so has no bound on
+// its debt.
+func (tr *trackedRequest) isSlidingWindow(l draw.GatewayLimit) bool {
+	i := slices.Index(tr.route, l)
+	limit := tr.decision.Statuses[i].Limit
+	return limit != nil && limit.Algorithm == rules.SlidingWindow
+}
+
 // isAtMostCounted reports whether a limit has lost no more than the request's cost, and has billed none of it.
 func (tr *trackedRequest) isAtMostCounted(l draw.GatewayLimit, have taking) bool {
 	if l.Kind == draw.RateLimit {
@@ -171,7 +208,7 @@ func (tr *trackedRequest) metRemoval() bool {
 func (tr *trackedRequest) keepsDenied(k quota.Key) bool {
 	for i, l := range tr.route {
 		if tr.isKeyOf(i, k) {
-			return tr.treatmentOf(l, false) != takesNothing || tr.mayBeGuessed(l)
+			return tr.treatmentOf(l, false) != takesNothing
 		}
 	}
 	return false
@@ -190,6 +227,8 @@ func (tr *trackedRequest) kind() string {
 		return "CHECK"
 	case tr.req.Mode == enforce.ConsumeOnly:
 		return "CONSUME"
+	case tr.refundsDenial():
+		return "refund of a denial"
 	case tr.gatewayCost() == 0:
 		return "probe"
 	case tr.declaresLateCost():
@@ -214,28 +253,4 @@ func (tr *trackedRequest) countDeclared() {
 	if hasServed && slices.ContainsFunc(tr.route, func(l draw.GatewayLimit) bool { return !tr.hasServed(l) }) {
 		w.count("gateways: one quota group serves, and another is used up")
 	}
-}
-
-// The rest of this file is all that the simulator knows of the agents' guess: see tolerance.GuessedCost.
-
-// refillsForProbes reports whether only the guess counts a call's denied cost, against a budget that refills.
-func (w *World) refillsForProbes(call *gatewayCall) bool {
-	isBucket := w.keys[w.budgets.workload.keys[0]].first.LongestWindow() == 0
-	return isBucket && w.has(draw.ProbesFirst) && call.route[0].Costs == draw.CostsUnset
-}
-
-// noteProbes records the rules that a request probes, if it is a probe.
-func (tr *trackedRequest) noteProbes() {
-	for _, l := range tr.route {
-		if _, isProbed := tr.workload.probed[l]; !isProbed && tr.gatewayCost() == 0 {
-			tr.workload.probed[l] = tr.came
-		}
-	}
-}
-
-// mayBeGuessed reports whether agents may take the request's cost for a late one, because a limit has had a probe.
-func (tr *trackedRequest) mayBeGuessed(l draw.GatewayLimit) bool {
-	probedAt, isProbed := tr.workload.probed[l]
-	mayGuess := tr.req.Mode == enforce.CheckAndConsume && l.Costs != draw.CostsBefore && l.Kind != draw.MeterLimit
-	return mayGuess && isProbed && probedAt <= tr.answered
 }

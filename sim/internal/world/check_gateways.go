@@ -7,7 +7,6 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 	"github.com/quorate/quorate/regional/enforce"
 	"github.com/quorate/quorate/sim/internal/draw"
-	"github.com/quorate/quorate/sim/internal/tolerance"
 )
 
 // This file checks the promise Stopped after healing. On each route, a new customer makes calls of one cost in a row,
@@ -30,6 +29,28 @@ func (wl *budgetWorkload) checkGateway() {
 			agent:    func() *agent { return a },
 		})
 	}
+	if route := draw.PlainRoutes[0]; w.countsDenied(route[0]) {
+		wl.checkThrottled(&gatewayCall{route: route, customer: "throttled", agent: func() *agent { return a }})
+	}
+}
+
+// checkThrottled checks that, in the dialect, a cost that a rate limit denies counts against the budget beside it.
+func (wl *budgetWorkload) checkThrottled(call *gatewayCall) {
+	const aboveRateLimits = 201
+	w := wl.w
+	began := w.wall()
+	limit, _, overdraft := w.limitsOfRoute(call)
+	if overdraft > 0 || wl.isAdmitted(call, aboveRateLimits) {
+		return
+	}
+	call.route = call.route[:1]
+	tooMuch := uint64(max(0, limit-aboveRateLimits) + 1)
+	isAdmitted := wl.isAdmitted(call, tooMuch)
+	w.count("gateways: a throttled cost counts against a budget")
+	if isAdmitted && !wl.mayHaveRenewed(wl.keys[0], began) {
+		w.violate("Stopped", "a cost of %d that a rate limit has denied leaves %d of a budget of %d",
+			aboveRateLimits, tooMuch, limit)
+	}
 }
 
 // checkStopped repeats a call until it is denied for good, and compares what was served with the route's limit.
@@ -41,22 +62,24 @@ func (wl *budgetWorkload) checkStopped(call *gatewayCall) {
 	least, most := limit-cost+1, limit+overdraft
 	if w.has(draw.ProbesFirst) { // a probe passes while anything is left
 		least, most = limit, most+cost-1
+		if isBucket := w.keys[wl.keys[0]].first.LongestWindow() == 0; isBucket {
+			most++ // it has refilled a fraction, even if the calls have spent it exactly
+		}
 	}
 	served := wl.serveUntilDenied(call, 2*(most+others))
-	// A quota group whose allowance comes too late is not charged, so that it can serve another call later.
-	most += min(call.waits*cost, others)
-	if w.has(draw.ProbesFirst) && call.route[0].Costs == draw.CostsUnset { // nor is an undeclared cost that it denies
-		most += call.lateDenials * cost
+	if !w.has(draw.QuotaModes) && !w.countsDenied(call.route[0]) && call.route[0].Costs != draw.CostsAfter {
+		// An undeclared cost takes nothing if its allowance comes too late. So a quota group can serve another call
+		// later, and a call that has passed its probe is free.
+		most += min(call.waits*cost, others)
+		if w.has(draw.ProbesFirst) {
+			most += call.lateDenials * cost
+		}
 	}
 	if w.keys[wl.keys[0]].first.InFixedWindows() && wl.mayHaveRenewed(wl.keys[0], began) {
 		return
 	}
 	w.count("gateways: stopped at the limit")
 	name := requestKey(draw.Domain, call.route[0].Entries(call.customer, call.model))
-	if served > most && w.refillsForProbes(call) {
-		w.tolerances.Apply(tolerance.RefilledProbe, name)
-		return
-	}
 	if served < least || served > most {
 		w.violate("Stopped", "calls that cost %d are served %d of %s, where %d to %d are due",
 			cost, served, name, least, most)
@@ -65,6 +88,22 @@ func (wl *budgetWorkload) checkStopped(call *gatewayCall) {
 	if usesUp && overdraft == 0 && wl.isAdmitted(call, 1) {
 		w.violate("Stopped", "a denied cost of %d in the dialect has not used up %s", cost, name)
 	}
+	if w.has(draw.Dialect) && !w.has(draw.QuotaModes) {
+		wl.refundDenial(call)
+	}
+}
+
+// refundDenial sends a cost that a stopped customer is denied, and then refunds it, as Envoy does for its own 429s.
+func (wl *budgetWorkload) refundDenial(call *gatewayCall) {
+	cost := draw.OneOf(wl.rand, 1, call.cost)
+	if call.route[0].Costs == draw.CostsAfter && cost > 1 || wl.isAdmitted(call, cost) {
+		return // it is charged, and so its refund is real
+	}
+	refund := call.request(enforce.CheckAndConsume, cost)
+	for i := range refund.Descriptors {
+		refund.Descriptors[i].Refund = true
+	}
+	wl.await(func(done func(bool)) { wl.send(call.agent(), call, refund, done) })
 }
 
 // serveUntilDenied returns the cost of the calls that are served. It gives up once that is above most.
@@ -101,10 +140,11 @@ func (wl *budgetWorkload) await(start func(done func(bool))) (result bool) {
 // others is the sum of the other groups' limits.
 func (w *World) limitsOfRoute(call *gatewayCall) (limit, others, overdraft int64) {
 	base := w.keys[w.budgets.workload.keys[0]].first
-	sizes := map[string]int{}
+	sizes := map[draw.GatewayLimit]int{}
 	for _, l := range call.route {
 		if l.Kind == draw.BudgetLimit {
-			sizes[l.Backend] = min(l.Size, cmp.Or(sizes[l.Backend], l.Size))
+			group := w.alternativeOf(l)
+			sizes[group] = min(l.Size, cmp.Or(sizes[group], l.Size))
 		}
 	}
 	var sum int64

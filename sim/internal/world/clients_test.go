@@ -46,7 +46,8 @@ func (c *client) ask(region string) (d enforce.Decision) { return c.askFor(regio
 // askFor is ask with a cost, as Envoy does it: a cost of 0 looks.
 func (c *client) askFor(region string, hits uint64) (d enforce.Decision) {
 	k, answered := &c.w.keys[0].Key, false
-	req := enforce.Request{Domain: k.Domain, LooksFirst: true, Descriptors: []enforce.Descriptor{{Entries: k.Entries, Hits: &hits}}}
+	req := enforce.Request{Domain: k.Domain, FromEnvoy: true}
+	req.Descriptors = []enforce.Descriptor{{Entries: k.Entries, Hits: &hits}}
 	c.w.region(region).agents[0].decide(req, func(got enforce.Decision, _ bool) { d, answered = got, true })
 	for c.wait(10 * time.Millisecond); !answered; {
 		c.wait(10 * time.Millisecond)

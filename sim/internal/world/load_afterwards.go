@@ -154,6 +154,9 @@ func (w *World) hasMaxDebt(k quota.Key) bool {
 // debt returns how far below zero the bucket of a key is. Once a temporary limit has ended by some clock, that depends
 // on the agent who asks.
 func (r *region) debt(k quota.Key) (most quota.Tokens) {
+	if log := r.store.Log(k); len(log) > 0 && r.adoption() == nil {
+		return r.windowDebt(k, log)
+	}
 	agents := r.agents[:1]
 	if len(r.w.afterExpiry) > 0 {
 		agents = r.agents
@@ -162,6 +165,19 @@ func (r *region) debt(k quota.Key) (most quota.Tokens) {
 		most = max(most, -a.probe(k).Level)
 	}
 	return most
+}
+
+// windowDebt is debt for a sliding window whose standing share no agent knows. Its record has no level, so this
+// compares its log with the slots that the ledger counts for the region.
+func (r *region) windowDebt(k quota.Key, log bucket.Log) quota.Tokens {
+	acct := r.w.truth.Account(k)
+	if acct == nil {
+		acct = r.w.truth.Opening(k)
+	}
+	if acct == nil {
+		return 0
+	}
+	return max(0, -log.Balance(r.time(), acct.Limit().Window, acct.Reserved(r.name).Burst, 0).Level)
 }
 
 // probe looks at the bucket of a key. If the region's standing share is unknown, it has the level that was last

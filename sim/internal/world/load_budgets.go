@@ -26,13 +26,11 @@ type budgetWorkload struct {
 	tamperRate float64
 	// requests are all requests so far, and undecided those without an answer.
 	requests, undecided []*trackedRequest
-	// probed has the time of the first probe of each rule of the gateway.
-	probed map[draw.GatewayLimit]quota.Micros
 }
 
 // startBudgetWorkload schedules the workload's requests.
 func (w *World) startBudgetWorkload() {
-	wl := &budgetWorkload{w: w, rand: w.budgets.rand, keys: w.budgetKeys(), probed: map[draw.GatewayLimit]quota.Micros{}}
+	wl := &budgetWorkload{w: w, rand: w.budgets.rand, keys: w.budgetKeys()}
 	w.budgets.workload = wl
 	if w.has(draw.RandomWishes) {
 		wl.tamperRate = draw.OneOf(wl.rand, 0.3, 1)

@@ -20,6 +20,8 @@ type gatewayCall struct {
 	agent func() *agent
 	// work is how long the call takes, once it is admitted.
 	work quota.Micros
+	// trust is what the gateway has proved to the agents.
+	trust enforce.Trust
 	// waits counts its requests that have waited for an allowance.
 	waits int64
 	// lateDenials counts its costs that were denied after such a wait, although the limit had them.
@@ -28,7 +30,7 @@ type gatewayCall struct {
 
 var _ = workloadActivity(draw.Gateways, (*budgetWorkload).callGateway, 200*millisecond, quota.Second)
 
-// gatewayRoutes returns the routes that the run has rules for.
+// gatewayRoutes returns the routes of the run that have a limit to stop at.
 func (w *World) gatewayRoutes() []draw.Route {
 	if w.has(draw.QuotaGroups) {
 		return append(slices.Clone(draw.PlainRoutes), draw.GroupRoute)
@@ -37,7 +39,7 @@ func (w *World) gatewayRoutes() []draw.Route {
 }
 
 // callGateway makes a random call. Calls overlap, their requests go to any agent of a region, and some cost more than
-// a whole limit. Now and then, a customer only reads what they have left, with a probe.
+// a whole limit. Now and then, a customer only reads what they have left, with a probe, or a caller has no token.
 func (wl *budgetWorkload) callGateway() {
 	r := wl.anyRegion()
 	call := gatewayCall{
@@ -48,15 +50,21 @@ func (wl *budgetWorkload) callGateway() {
 		agent:    func() *agent { return r.anyAgent(wl.rand) },
 		work:     wl.w.between(0, 3*quota.Second),
 	}
-	if wl.rand.IntN(40) == 0 {
+	switch wl.rand.IntN(40) {
+	case 0:
 		wl.sendCost(&call, enforce.CheckAndConsume, 0, func(bool) {})
 		return
+	case 1, 2:
+		call.trust = draw.OneOf(wl.rand, enforce.Unverified, enforce.Untrusted)
 	}
 	wl.serveCall(&call, func(bool) {})
 }
 
-// anyRoute returns GroupRoute, or some limits of another route.
+// anyRoute returns ShadowRoute, GroupRoute, or some limits of another route.
 func (wl *budgetWorkload) anyRoute() draw.Route {
+	if wl.w.has(draw.ShadowFallback) && wl.rand.IntN(4) == 0 {
+		return draw.ShadowRoute
+	}
 	if wl.w.has(draw.QuotaGroups) && wl.rand.IntN(2) == 0 {
 		return draw.GroupRoute
 	}
@@ -93,17 +101,19 @@ func (wl *budgetWorkload) sendCost(call *gatewayCall, mode enforce.Mode, cost ui
 		done(false)
 		return
 	}
-	req := call.request(mode, cost)
+	wl.send(a, call, call.request(mode, cost), done)
+}
+
+func (wl *budgetWorkload) send(a *agent, call *gatewayCall, req enforce.Request, done func(admitted bool)) {
 	tr := wl.track(a, req)
 	tr.route = call.route
-	tr.noteProbes()
 	a.decideTracked(tr, req, func(d enforce.Decision, ok bool) {
 		tr.end(d, ok)
 		if d.Waited {
 			call.waits++
 		}
 		isLate := func(s enforce.Status) bool { return s.Over && s.Reason == enforce.LeaseEmpty }
-		if cost > 0 && d.Over && d.Waited && slices.ContainsFunc(d.Statuses, isLate) {
+		if tr.gatewayCost() > 0 && d.Over && d.Waited && slices.ContainsFunc(d.Statuses, isLate) {
 			call.lateDenials++
 		}
 		done(ok && !d.Over)
@@ -112,7 +122,7 @@ func (wl *budgetWorkload) sendCost(call *gatewayCall, mode enforce.Mode, cost ui
 
 // request returns a request of the call, as an agent reads it from Envoy's protocol.
 func (call *gatewayCall) request(mode enforce.Mode, cost uint64) enforce.Request {
-	req := enforce.Request{Domain: draw.Domain, Mode: mode, LooksFirst: mode == enforce.CheckAndConsume}
+	req := enforce.Request{Domain: draw.Domain, Mode: mode, FromEnvoy: true, Trust: call.trust}
 	for _, l := range call.route {
 		entries := l.Entries(call.customer, call.model)
 		req.Descriptors = append(req.Descriptors, enforce.Descriptor{Entries: entries, Hits: &cost})

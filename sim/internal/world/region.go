@@ -21,8 +21,7 @@ type region struct {
 	backup *bucket.Store // an older state, for a fail-over that rolls back
 	lines  *lines        // nil in a world without budgets
 	agents []*agent
-	roster []string               // of the store
-	probes map[string]probeCounts // of the store, by rule
+	roster []string // of the store
 	lives  int
 	down   bool // the store does not answer
 	// downSince is when the present or the last outage began, and longestOutage the longest that has ended.
@@ -86,7 +85,6 @@ func (r *region) time() quota.Micros { return r.clock.Read(r.w.loop.Now()) }
 func (r *region) incarnate() {
 	r.lives++
 	r.roster = nil
-	r.probes = nil
 	r.store.Incarnate(r.time(), fmt.Sprintf("%s/%d", r.name, r.lives))
 }
 

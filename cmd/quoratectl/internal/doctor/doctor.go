@@ -118,6 +118,7 @@ func leaderChecks(f Facts) []check {
 	all = append(all, checkLeftovers(regions.GetRegions())...)
 	all = append(all, checkEviction(regions.GetRegions(), rulesHaveBudgets(f.Rules))...)
 	all = append(all, checkPersistence(regions.GetRegions(), f.Rules)...)
+	all = append(all, checkCosts(regions.GetRegions())...)
 	all = append(all, checkOverload(regions.GetRegions())...)
 	all = append(all, checkUncounted(regions.GetRegions())...)
 	all = append(all, checkPartialPartitions(f.Status, regions.GetRegions())...)

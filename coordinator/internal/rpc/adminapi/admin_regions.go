@@ -32,6 +32,7 @@ func (a adminService) ListRegions(
 	uncounted := a.streams.Uncounted()
 	shadow := a.streams.ShadowAgents()
 	caller, _ := a.callers.ScopeOf(ctx)
+	undeclared := a.streams.UndeclaredCosts(caller.Scope)
 	resp.Access, resp.Callers = a.streams.Access(caller.Scope)
 	err := a.read(ctx, func(v rpc.View) {
 		leases := leasesByRegion(v.Ledger)
@@ -56,6 +57,7 @@ func (a adminService) ListRegions(
 				RedisServers: split[r.Name], ForeignRedis: foreign[r.Name], NeedsScan: needsScan[r.Name],
 				ShadowAgents: shadow[r.Name], NoPersistence: noPersistence[r.Name], FencedAgents: fenced[r.Name],
 				HasOverdueHolds: slices.Contains(holdsAwait, r.Name), WeightBeforeDrain: r.WeightBeforeDrain,
+				UndeclaredCosts: undeclared[r.Name],
 			}
 			if confirmed := v.Ledger.Config(r.Confirmed); confirmed != nil {
 				m.RulesVersion = confirmed.RulesVersion

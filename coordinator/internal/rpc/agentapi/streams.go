@@ -76,6 +76,8 @@ type stream struct {
 	out       *outbox
 	dryRuns   dryRuns
 	cancel    context.CancelCauseFunc
+
+	undeclaredCosts []string // of its last request
 }
 
 func (s *Streams) add(st *stream) {

@@ -191,6 +191,7 @@ func (l leaseService) answer(ctx context.Context, st *stream, m *quoratev1.SyncR
 	l.streams.setObstacle(st, &req)
 	l.streams.setEviction(st, req.Eviction)
 	l.streams.setOverload(st, req.Overload)
+	l.streams.setUndeclaredCosts(st, req.UndeclaredCosts)
 	st.shadow.Store(req.ShadowMode)
 	if len(req.Levels) > 0 {
 		l.streams.looks.answer(id.Region, req.Levels)

@@ -9,6 +9,7 @@
 {{- if and .Values.envoyGateway .Values.rules }}{{ fail "rules: must not be set when the rules come from Envoy Gateway (envoyGateway)" }}{{ end }}
 {{- if and .Values.xds .Values.rules }}{{ fail "rules: must not be set when the rules come from xDS servers (xds)" }}{{ end }}
 {{- if and .Values.enforcement (not (or .Values.envoyGateway .Values.xds)) }}{{ fail "enforcement: applies only to rules from xDS; in a rule document, set it next to `domain`" }}{{ end }}
+{{- if and .Values.costs (not (or .Values.envoyGateway .Values.xds)) }}{{ fail "costs: applies only to rules from xDS; in a rule document, set it next to `domain`" }}{{ end }}
 {{- $setsHashing := kindIs "bool" .Values.hashValues }}
 {{- if and .Values.hashValues (not (or .Values.envoyGateway .Values.xds)) }}{{ fail "hashValues: applies only to rules from xDS; in a rule document, set `hash_value` next to `key`" }}{{ end }}
 {{- if and .Values.trustedCAs (not (include "quorate-coordinator.tls" .)) }}{{ fail "trustedCAs: requires certificates or tlsSecrets" }}{{ end }}
@@ -16,6 +17,7 @@
 {{- if .Values.envoyGateway }}
   {{- $url := "xds://envoy-gateway:18001?certs=/certs" }}
   {{- with .Values.enforcement }}{{ $url = printf "%s&enforcement=%s" $url . }}{{ end }}
+  {{- with .Values.costs }}{{ $url = printf "%s&costs=%s" $url . }}{{ end }}
   {{- if $setsHashing }}{{ $url = printf "%s&hash_value=%t" $url .Values.hashValues }}{{ end }}
   {{- $servers = list $url }}
 {{- end }}
@@ -27,6 +29,9 @@
   {{- range $key, $value := .quota }}{{ $query = append $query (printf "%s=%s" $key (urlquery $value)) }}{{ end }}
   {{- if and $.Values.enforcement (not (hasKey (.quota | default dict) "enforcement")) }}
     {{- $query = append $query (printf "enforcement=%s" $.Values.enforcement) }}
+  {{- end }}
+  {{- if and $.Values.costs (not (hasKey (.quota | default dict) "costs")) }}
+    {{- $query = append $query (printf "costs=%s" $.Values.costs) }}
   {{- end }}
   {{- if and $setsHashing (not (hasKey (.quota | default dict) "hash_value")) }}
     {{- $query = append $query (printf "hash_value=%t" $.Values.hashValues) }}

@@ -45,6 +45,16 @@ func TestTheChartsEnforcementIsTheDefaultOfEachXDSServer(t *testing.T) {
 	}
 }
 
+func TestTheChartsCostsAreTheDefaultOfEachXDSServer(t *testing.T) {
+	p := render(t, "quorate", "coordinator", "regions.us=1,envoyGateway=true,costs=after,"+
+		"xds[0].address=eg:1,xds[1].address=partners:2,xds[1].quota.costs=before")
+	const want = "xds://envoy-gateway:18001?certs=/certs&costs=after," +
+		"xds://eg:1?costs=after,xds://partners:2?costs=before"
+	if have := variables(t, p)["QUORATE_RULES"]; have != want {
+		t.Errorf("have %s\nwant %s", have, want)
+	}
+}
+
 func TestEachXDSServerHasItsCertificates(t *testing.T) {
 	p := render(t, "quorate", "coordinator", manyServers)
 	const want = "xds://envoy-gateway:18001?certs=/certs,xds://eg.ap.example:18001?certs=/xds/0&server_name=envoy-gateway,xds://models:18002?node=quota%2Fa&algorithm=fixed_window"
