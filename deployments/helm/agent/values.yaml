@@ -61,7 +61,7 @@ podMonitor: {enabled: false, labels: {}}
 settings:
   # redis: {name: redis, key: url}
   # redis_password: {name: redis, key: password}
-  # client_token: {name: quorate-clients, key: token}
+  # client_token: {name: quorate-clients, key: token}   # costs for rules that bill need it, and so do refunds
   # trusted_proxies: [10.0.0.0/8, 192.168.0.0/16]
   log_format: json
   drain_delay: 5s     # until Kubernetes sends no more requests
