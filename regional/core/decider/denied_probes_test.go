@@ -16,7 +16,8 @@ domain: api
 descriptors:
   - {key: rate, rate_limit: {unit: hour, requests_per_unit: 1000, quota: {standing_share: 1}}}
   - {key: small, rate_limit: {unit: hour, requests_per_unit: 1000, quota: {enforcement: per_region, burst: 100}}}
-  - {key: window, rate_limit: {unit: hour, requests_per_unit: 1000, quota: {standing_share: 1, algorithm: fixed_window}}}
+  - key: window
+    rate_limit: {unit: hour, requests_per_unit: 1000, quota: {standing_share: 1, algorithm: fixed_window}}
   - key: log
     rate_limit: {unit: hour, requests_per_unit: 1000, quota: {standing_share: 1, algorithm: sliding_window_log}}
   - {key: strict, rate_limit: {unit: month, requests_per_unit: 1000, quota: {algorithm: fixed_window}}}

@@ -41,10 +41,10 @@ func (t *task) dueCharge(ctx context.Context, it *item) (q question, isDue bool)
 	case c.early == enforce.UnknownRegion && !(it.budget && it.onDenial == isSpent):
 	case it.isShadowBudget():
 		return it.owing(true), t.isBilled(ctx, it)
-	case !mayOwe(it.question, &t.req):
+	case it.onDenial == takesNothing, !mayOwe(it.question, &t.req):
 	case it.chargesDenied():
 		return it.owing(true), true
-	case it.onDenial == countsUnbilled:
+	default:
 		return t.forfeitOf(it)
 	}
 	return q, false
