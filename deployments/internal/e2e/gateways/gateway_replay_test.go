@@ -43,15 +43,9 @@ var visits = []visit{
 	{"path=/search", "127.0.75.6", "GET", "/search", "cy", 3},
 }
 
-// logging is a sample that also sends the path, and writes an access log with the user.
-type logging struct {
-	setup
-	// asWritten is set if the gateway sends a path with its query.
-	asWritten bool
-}
-
-// loggingSetups returns the gateways. Their text formats are the default ones, with user=… at the end.
-func loggingSetups(t *testing.T, dir string) []logging {
+// loggingSetups returns samples that also send the path, and write an access log. Their text formats are the default
+// ones, with user=… at the end.
+func loggingSetups(t *testing.T, dir string) []setup {
 	t.Helper()
 	file := func(name string) string { return filepath.Join(dir, name) }
 	const address, addressAndPath = "%3Dclient:ip", "%3Dclient:ip&descriptor=path%3Drequest:path"
@@ -74,20 +68,20 @@ func loggingSetups(t *testing.T, dir string) []logging {
 	traefik := traefikSetup(t).with(address, addressAndPath)
 	traefik.sample.more += " --accesslog.format=json --accesslog.fields.headers.defaultmode=keep --accesslog.filepath=" +
 		file("traefik") + " --accesslog.filters.statuscodes=200,429"
-	return []logging{
-		{envoy("envoy", `- actions: [{request_headers: {header_name: ":path", descriptor_key: path}}]`), true},
-		{envoy("envoy without the query", pathEntryOfThePage(t)), false},
-		{setup: nginxSetup().with(address, addressAndPath,
+	return []setup{
+		envoy("envoy", `- actions: [{request_headers: {header_name: ":path", descriptor_key: path}}]`),
+		envoy("envoy without the query", pathEntryOfThePage(t)),
+		nginxSetup().with(address, addressAndPath,
 			"upstream quorate", "log_format users '"+nginxFormat+"';\nupstream quorate",
-			":10080;", ":10080; access_log "+file("nginx")+" users;")},
-		{setup: haproxySetup().with(address, addressAndPath,
+			":10080;", ":10080; access_log "+file("nginx")+" users;"),
+		haproxySetup().with(address, addressAndPath,
 			`["X-User"] = user,`, `["X-User"] = user, ["X-Forwarded-Uri"] = {txn.sf:url()},`,
 			"lua-load", "log stdout format raw local0\n  lua-load",
 			"frontend web", "frontend web\nlog global\nlog-format '"+haproxyFormat+"'\n"+
-				"http-request set-var(txn.user) req.fhdr(x-user)").writingTo(file("haproxy"))},
-		{setup: caddySetup().with(address, addressAndPath,
-			"invoke quorate", "log {\noutput file "+file("caddy")+"\n}\ninvoke quorate")},
-		{setup: traefik},
+				"http-request set-var(txn.user) req.fhdr(x-user)").writingTo(file("haproxy")),
+		caddySetup().with(address, addressAndPath,
+			"invoke quorate", "log {\noutput file "+file("caddy")+"\n}\ninvoke quorate"),
+		traefik,
 	}
 }
 
@@ -131,9 +125,6 @@ func TestGatewayLogsPredictTheirDenials(t *testing.T) {
 			url := s.start(t, agents, application(t, allowOrigin(pageOrigin)))
 			sent, denied := sendVisits(t, url)
 			want := map[string]int{visits[0].key: 2, visits[1].key: 4, visits[3].key: 3, "path=/search": 6}
-			if s.asWritten {
-				want["path=/search"] = 1
-			}
 			if !maps.Equal(denied, want) {
 				t.Errorf("the gateway denies %v, want %v", denied, want)
 			}
@@ -176,7 +167,7 @@ func sendVisits(t *testing.T, url string) (sent int, denied map[string]int) {
 }
 
 // replay waits until the log has all visits, and replays it.
-func (s logging) replay(t *testing.T, log string, sent int) *traffic.Report {
+func (s setup) replay(t *testing.T, log string, sent int) *traffic.Report {
 	t.Helper()
 	harness.Await(t, s.name+" has logged all requests", func() error {
 		logged := 0
@@ -191,8 +182,9 @@ func (s logging) replay(t *testing.T, log string, sent int) *traffic.Report {
 		return nil
 	})
 	report, err := traffic.Play(t.Context(), traffic.Options{
-		Rules:  []quota.Source{{Name: "api.yaml", Text: replayedRules}},
-		Inputs: []traffic.Input{{Region: "us", File: log}}, AsWritten: s.asWritten,
+		Rules:     []quota.Source{{Name: "api.yaml", Text: replayedRules}},
+		Inputs:    []traffic.Input{{Region: "us", File: log}},
+		AsWritten: s.name == "envoy", // it sends the header :path
 	})
 	harness.Must(t, err)
 	return report
