@@ -157,8 +157,8 @@ type State struct {
 	Owns quota.Micros
 	// Cluster has claimed the store, which holds its rules. It is empty if none has.
 	Cluster string
-	// Lineage and Ancestors are as in quota.Incarnation.
-	Lineage, Ancestors string
+	// Lineage, Ancestors and Witnessed are as in quota.Incarnation.
+	Lineage, Ancestors, Witnessed string
 }
 
 // Always is a time before all others, but not the zero value.

@@ -8,7 +8,7 @@ import (
 )
 
 // Each case ends with an agent that has not seen the first incarnation end, while an old primary may still serve it.
-func TestAStoreSucceedsAllItsAncestors(t *testing.T) {
+func TestAStoreNamesItsAncestorsAndThoseThatItSawEnd(t *testing.T) {
 	t.Parallel()
 	for reason, tt := range map[string]struct{ keepsData, agentsRestart bool }{
 		"the data names them":     {keepsData: true, agentsRestart: true},
@@ -24,7 +24,7 @@ func TestAStoreSucceedsAllItsAncestors(t *testing.T) {
 				if err != nil || st.Incarnation == last.ID {
 					return false
 				}
-				last = quota.Incarnation{ID: st.Incarnation, Ancestors: st.Ancestors}
+				last = quota.Incarnation{ID: st.Incarnation, Ancestors: st.Ancestors, Witnessed: st.Witnessed}
 				return true
 			})
 			lives = append(lives, last.ID)
@@ -36,8 +36,11 @@ func TestAStoreSucceedsAllItsAncestors(t *testing.T) {
 				s = openAt(t, r.URL(), func(c *Config) { c.Prefix = prefix })
 			}
 		}
-		if !last.Succeeds(lives[0]) || !last.Succeeds(lives[1]) || last.Succeeds(lives[2]) {
-			t.Errorf("%s: have %+v after %v", reason, last, lives)
+		for _, id := range lives {
+			isAncestor := id != last.ID
+			if last.DescendsFrom(id) != isAncestor || last.Succeeds(id) != (isAncestor && !tt.agentsRestart) {
+				t.Errorf("%s: have %+v after %v", reason, last, lives)
+			}
 		}
 	}
 }

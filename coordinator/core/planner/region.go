@@ -17,6 +17,8 @@ type region struct {
 	agents        []agent      // connected, sorted by name
 	heard         quota.Micros // the last message of the live store; at first the start of the term
 	reconnectedAt quota.Micros // when a message came after a long silence
+	// syncedAt is the last sync of the live store. A new leader assumes one a session's lifetime before its term.
+	syncedAt quota.Micros
 	// away has the agents that have lately reported that they do not reach the store, by name.
 	away   map[string]*fallbackAgent
 	outage storeOutage

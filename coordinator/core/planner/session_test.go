@@ -84,17 +84,43 @@ func TestNewStoreReplacesTheOneThatDied(t *testing.T) {
 	}
 }
 
-func TestAStoreTakesTheSessionOfAnyAncestor(t *testing.T) {
-	d := newDesk(t, thousand, "eu", "us")
-	d.lease("eu", shop)
-	after := func(ancestors string) func(*quota.SyncRequest) {
-		return func(r *quota.SyncRequest) { r.Incarnation = quota.Incarnation{ID: "third", Ancestors: ancestors} }
+func TestWhenADescendantTakesTheSession(t *testing.T) {
+	leave := func(d *desk) {
+		d.sync("eu", func(r *quota.SyncRequest) { r.Leaving = true })
+		d.wait(2 * time.Second)
 	}
-	if resp := d.sync("eu", after("second eu-store-2")); resp.Refusal == nil {
-		t.Errorf("an unrelated store: have %+v", resp)
+	electAndWait := func(d *desk) {
+		d.elect()
+		d.wait(3 * time.Second)
 	}
-	if resp := d.sync("eu", after("second eu-store")); resp.Refusal != nil {
-		t.Errorf("a descendant: have %+v", resp.Refusal)
+	for _, tt := range []struct {
+		reason               string
+		before               func(*desk)
+		ancestors, witnessed string
+		age                  time.Duration
+		want                 bool
+	}{
+		{"the agent saw the store die", func(*desk) {}, "eu-store second", "eu-store second", time.Hour, true},
+		{"a copy beside a healthy region", func(d *desk) { d.wait(2 * time.Second) }, "eu-store", "", time.Second, false},
+		{"a copy that was restarted", func(*desk) {}, "eu-store second", "second", time.Hour, false},
+		{"Redis and its agent have restarted", leave, "eu-store second", "", time.Second, true},
+		{"an unrelated store", leave, "second eu-store-2", "", time.Second, false},
+		{"a copy, while the region's agent restarts", leave, "eu-store", "", time.Minute, false},
+		{"a copy finds a new leader first", (*desk).elect, "eu-store", "", time.Second, false},
+		{"a copy, while the region looks for a new leader", electAndWait, "eu-store", "", time.Minute, false},
+		{"the coordinators have restarted too", electAndWait, "eu-store", "", 6 * time.Second, true},
+	} {
+		d := newDesk(t, thousand, "eu", "us")
+		old := d.session("eu")
+		tt.before(d)
+		resp := d.sync("eu", by("eu-9"), func(r *quota.SyncRequest) {
+			r.Incarnation = quota.Incarnation{ID: "third", Ancestors: tt.ancestors, Witnessed: tt.witnessed}
+			r.Age = tt.age
+		})
+		isRefused := resp.Refusal != nil && resp.Refusal.Code == quota.RefusedSecondStore
+		if isRefused == tt.want || (d.session("eu") != old) != tt.want {
+			t.Errorf("%s: have session %d after %d, and refusal %+v", tt.reason, d.session("eu"), old, resp.Refusal)
+		}
 	}
 }
 

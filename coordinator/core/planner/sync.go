@@ -30,10 +30,11 @@ func (t *Term) Receive(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest
 	}
 	delete(r.away, req.Agent)
 	r.storeReadAt = now
-	before = t.sessionOps(now, l, lr, r, req)
-	if s := lr.Session; s != nil && s.Incarnation != req.Incarnation.ID && !req.Incarnation.Succeeds(s.Incarnation) {
-		return nil // a second store for the same region: ignore it
+	if r.isSecondStore(now, lr.Session, req) {
+		return nil
 	}
+	r.syncedAt = now
+	before = t.sessionOps(now, l, lr, r, req)
 	var config uint64
 	if s := lr.Session; s != nil && s.Incarnation == req.Incarnation.ID {
 		config = req.Config
@@ -49,6 +50,20 @@ func (t *Term) Receive(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest
 	}
 	t.takeReport(now, l, r, req)
 	return before
+}
+
+// isSecondStore reports whether a sync comes from another store than that of the session s, and must not replace it.
+//
+// An agent that saw the old store die replaces it at once. One that knows it only from the data may be a test agent on
+// a copy, beside a healthy region. So it waits for the session to expire, unless it has taken the place of all agents
+// that renewed it, as when Redis and its agents restart together.
+func (r *region) isSecondStore(now quota.Micros, s *ledger.Session, req quota.SyncRequest) bool {
+	if s == nil || s.Incarnation == req.Incarnation.ID || req.Incarnation.Succeeds(s.Incarnation) {
+		return false
+	}
+	mayHaveAgents := len(r.agents) > 0 || now < r.rollout.allConnectedAt
+	ranBesideThem := now-quota.MicrosOf(req.Age) < r.syncedAt
+	return !req.Incarnation.DescendsFrom(s.Incarnation) || mayHaveAgents || ranBesideThem
 }
 
 // startsOnEvictingStore reports whether a sync would open a region's first session on a Redis that evicts keys. A
@@ -126,7 +141,7 @@ func (t *Term) takeReport(now quota.Micros, l *ledger.Ledger, r *region, req quo
 }
 
 // sessionOps returns the operations that open or replace the region's session, or clear the mark
-// that it is silent, if the sync asks for that.
+// that it is silent, if the sync asks for that. The sync is not that of a second store.
 func (t *Term) sessionOps(now quota.Micros, l *ledger.Ledger, lr *ledger.Region, r *region, req quota.SyncRequest) []ledger.Op {
 	s, id := lr.Session, req.Incarnation.ID
 	// Without trust, the region could not use the leases of a new session.
@@ -135,7 +150,7 @@ func (t *Term) sessionOps(now quota.Micros, l *ledger.Ledger, lr *ledger.Region,
 	switch {
 	case s == nil && opens:
 		return []ledger.Op{open}
-	case s == nil, s.Incarnation != id && (!req.Incarnation.Succeeds(s.Incarnation) || req.Leaving):
+	case s == nil, s.Incarnation != id && req.Leaving:
 		return nil
 	case s.Incarnation == id && req.Drop && lr.Lingers:
 		// The end of its session can make the ledger forget a removed region, which needs the time to report its
@@ -305,7 +320,7 @@ func (t *Term) Answer(now, checked quota.Micros, l *ledger.Ledger, req quota.Syn
 		return refuse(quota.RefusedSecondStore,
 			"region %s has a live session with store %s, but this agent uses store %s: "+
 				"two stores would spend one lease twice; point all agents of the region at one Redis, "+
-				"or wait until the session ends",
+				"stop this one if it runs on a copy, or wait until the session ends",
 			r.name, s.Incarnation, req.Incarnation.ID)
 	case !r.renewable(s):
 		return refuse(quota.RefusedBusy, "session %d of region %s is about to end or marked silent; try again", s.ID, r.name)

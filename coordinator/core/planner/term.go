@@ -76,6 +76,7 @@ func (t *Term) observe(now quota.Micros, l *ledger.Ledger) {
 		}
 		if r == nil {
 			r = &region{name: lr.Name, heard: now, storeWorkedAt: now, storeAwayAt: -storeAwayAge, sessionOpenedAt: -storeAwayAge}
+			r.syncedAt = now - t.timing.Lifetime()
 			if lr.Confirmed > 0 {
 				r.rollout.allConnectedAt = now + reconnectTime(t.timing)
 			}

@@ -277,12 +277,15 @@ func ToResponse(m *quoratev1.SyncResponse) (quota.SyncResponse, error) {
 }
 
 func fromIncarnation(i quota.Incarnation) *quoratev1.Incarnation {
-	return &quoratev1.Incarnation{Id: i.ID, Replaces: i.Replaces, Lineage: i.Lineage, Ancestors: i.Ancestors}
+	return &quoratev1.Incarnation{
+		Id: i.ID, Replaces: i.Replaces, Lineage: i.Lineage, Ancestors: i.Ancestors, Witnessed: i.Witnessed,
+	}
 }
 
 func toIncarnation(m *quoratev1.Incarnation) quota.Incarnation {
 	return quota.Incarnation{
 		ID: m.GetId(), Replaces: m.GetReplaces(), Lineage: m.GetLineage(), Ancestors: m.GetAncestors(),
+		Witnessed: m.GetWitnessed(),
 	}
 }
 

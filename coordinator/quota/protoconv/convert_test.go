@@ -15,8 +15,9 @@ import (
 var (
 	capacity = quota.Capacity{Rate: quota.Rate{Tokens: quota.Whole(100), Per: 60 * quota.Second}, Burst: quota.MaxTokens}
 	request  = quota.SyncRequest{
-		Seq: 7, Cluster: "c1", Region: "eu", Agent: "eu-1", Incarnation: quota.Incarnation{ID: "b", Replaces: "a"},
-		Session: 3, Drop: true, Config: 9, Leaving: true, Stored: 6, StoreAway: true, Epoch: 8,
+		Seq: 7, Cluster: "c1", Region: "eu", Agent: "eu-1",
+		Incarnation: quota.Incarnation{ID: "c", Replaces: "b", Ancestors: "a b", Witnessed: "b"},
+		Session:     3, Drop: true, Config: 9, Leaving: true, Stored: 6, StoreAway: true, Epoch: 8,
 		Usage: []quota.Usage{{
 			Key: "api|user=\xff", Window: 200 * time.Millisecond, Admitted: quota.Token, Denied: 2 * quota.Token,
 			Largest: quota.Token, Level: -5, Burst: 8, Epoch: 4, Undecided: -3, Refused: 6, GaveBack: true,

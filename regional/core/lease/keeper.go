@@ -111,8 +111,10 @@ func (k *Keeper) Request(now Clock, s bucket.State, r Report) quota.SyncRequest 
 	k.schedule.sent(now)
 	req := quota.SyncRequest{
 		Seq: k.seq, Cluster: k.cluster, Region: k.cfg.Region, Agent: k.cfg.Agent,
-		Incarnation: quota.Incarnation{ID: s.Incarnation, Replaces: r.Replaces, Lineage: s.Lineage, Ancestors: s.Ancestors},
-		Session:     s.Session, Config: cur.confirmed, Leaving: k.leaving, Stored: k.stored,
+		Incarnation: quota.Incarnation{
+			ID: s.Incarnation, Replaces: r.Replaces, Lineage: s.Lineage, Ancestors: s.Ancestors, Witnessed: s.Witnessed,
+		},
+		Session: s.Session, Config: cur.confirmed, Leaving: k.leaving, Stored: k.stored,
 		Usage: r.Usage, Applied: r.Applied,
 	}
 	if k.distrust != 0 {

@@ -16,15 +16,27 @@ func checkSplitRedis(regions []*quoratev1.Region) []check {
 	var problems []string
 	for _, r := range regions {
 		if servers := describeAgents(r.GetRedisServers(), "%s at %.8s"); len(servers) > 0 {
-			problems = append(problems, fmt.Sprintf("the agents of %s use %d Redis servers, and lose usage (%s)",
-				r.GetName(), len(servers), strings.Join(servers, "; ")))
+			problems = append(problems, fmt.Sprintf("the agents of %s use %d Redis servers (%s), %s",
+				r.GetName(), len(servers), strings.Join(servers, "; "), lossOfSplit(r)))
 		}
 	}
 	if len(problems) == 0 {
 		return nil
 	}
 	return []check{result("split", "", problems,
-		"Stop or demote the old primary, and check that the `redis` setting points all these agents to one server")}
+		"Stop any agent that runs on a copy of Redis. After a failover, stop or demote the old primary, "+
+			"and check that the `redis` setting points all these agents to one server")}
+}
+
+// lossOfSplit says whose usage a split region loses: that of the stray agents, whose Redis does not have the session.
+func lossOfSplit(r *quoratev1.Region) string {
+	strays := slices.DeleteFunc(slices.Sorted(maps.Keys(r.GetRedisServers())), func(agent string) bool {
+		return slices.Contains(r.GetAgents(), agent)
+	})
+	if len(strays) == 0 {
+		return "and lose usage" // both servers hold the same session
+	}
+	return "and lose the usage of " + strings.Join(strays, ", ") + ", whose Redis does not have the region's session"
 }
 
 // checkForeignRedis finds agents whose Redis another cluster has claimed.

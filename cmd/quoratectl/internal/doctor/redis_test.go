@@ -9,13 +9,16 @@ import (
 
 func TestDoctorNamesAgentsAtTheWrongRedis(t *testing.T) {
 	regions := []*quoratev1.Region{
-		{Name: "ap"},
-		{Name: "eu", RedisServers: map[string]string{"eu-1": "0123456789", "eu-2": "abcdef0123", "eu-3": "0123456789"}},
+		{Name: "ap", Agents: []string{"ap-1", "ap-2"}, RedisServers: map[string]string{"ap-1": "a", "ap-2": "b"}},
+		{Name: "eu", Agents: []string{"eu-1", "eu-3"},
+			RedisServers: map[string]string{"eu-1": "0123456789", "eu-2": "abcdef0123", "eu-3": "0123456789"}},
 		{Name: "us", ForeignRedis: map[string]string{"us-1": "STAGING"}},
 	}
 	all := leaderChecks(Facts{Regions: &quoratev1.ListRegionsResponse{Regions: regions}})
 	for _, want := range []string{
-		"the agents of eu use 2 Redis servers, and lose usage (eu-1, eu-3 at 01234567; eu-2 at abcdef01)",
+		"the agents of ap use 2 Redis servers (ap-1 at a; ap-2 at b), and lose usage; " +
+			"the agents of eu use 2 Redis servers (eu-1, eu-3 at 01234567; eu-2 at abcdef01), " +
+			"and lose the usage of eu-2, whose Redis does not have the region's session",
 		"in us, the Redis used by us-1 belongs to another cluster, STAGING",
 	} {
 		if !slices.ContainsFunc(all, func(c check) bool { return !c.OK && c.Found == want }) {

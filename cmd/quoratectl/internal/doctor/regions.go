@@ -71,7 +71,7 @@ func whyWithoutRedis(r *quoratev1.Region) string {
 		return "agents of " + r.GetName() + " cannot reach its Redis"
 	}
 	return fmt.Sprintf("agents of %s are fenced (%s), because its other agents use another Redis: "+
-		"point all of them at one primary", r.GetName(), strings.Join(r.GetFencedAgents(), ", "))
+		"stop them, or point all at one primary", r.GetName(), strings.Join(r.GetFencedAgents(), ", "))
 }
 
 // neverConnected reports whether no agent has ever served a region, as in a new cluster.

@@ -101,12 +101,14 @@ func (w watchedPair) awaitPromotion() {
 	}
 }
 
+func (w watchedPair) failOver() {
+	awaitReply(w.t, w.Sentinels[0], "OK", "SENTINEL", "FAILOVER", w.Name)
+	w.awaitPromotion()
+}
+
 func plannedSentinelFailover(t *testing.T) failingRedis {
 	w := startWatchedPair(t, detection)
-	return failingRedis{url: w.URL(), fail: func() {
-		awaitReply(t, w.Sentinels[0], "OK", "SENTINEL", "FAILOVER", w.Name)
-		w.awaitPromotion()
-	}}
+	return failingRedis{url: w.URL(), fail: w.failOver}
 }
 
 // crashUnderSentinel kills the primary, which the sentinels notice after downAfter.
