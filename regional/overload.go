@@ -100,7 +100,7 @@ func (ad *admission) queueOf(ctx context.Context) *shed.AdmissionQueue {
 
 // sendBy is shed.AdmissionQueue.SendBy for a request that has just arrived.
 func (ad *admission) sendBy(ctx context.Context, req *enforce.Request) (at time.Time, ok bool) {
-	if ad.gate == nil || !ad.grpc.Shedding() { // no deadline is short for the HTTP queue, whose MinWait is long
+	if ad.gate == nil {
 		return at, false
 	}
 	return ad.queueOf(ctx).SendBy(ctx, shed.KindOf(req))
@@ -140,7 +140,7 @@ func (a *Agent) decideInTurn(ctx context.Context, req enforce.Request, d *enforc
 	}
 	if err := a.decideFor(ctx, req, d); err != nil {
 		if mayBeShed && (errors.Is(err, enforce.ErrOutOfTime) || ctx.Err() != nil) {
-			return a.admission.queueOf(ctx).ShedLate()
+			return a.admission.queueOf(ctx).Late()
 		}
 		return err
 	}

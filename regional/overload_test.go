@@ -101,9 +101,9 @@ func TestASaturatedRedisShedsChecksAndSaysSo(t *testing.T) {
 	a.wantAnswer(t, check+"&hits=50", "", http.StatusOK, `"allowed":true`)
 }
 
-// lateStore is a saturatedStore that fails each take with a SendBy, as if it had queued for too long.
+// lateStore fails each take with a SendBy, as if it had queued for too long.
 type lateStore struct {
-	saturatedStore
+	*redisbucket.Store
 	late atomic.Int32
 }
 
@@ -115,23 +115,18 @@ func (s *lateStore) Take(ctx context.Context, t enforce.Take) (enforce.TakeResul
 	return enforce.TakeResult{}, errors.Join(enforce.ErrStoreDown, enforce.ErrOutOfTime)
 }
 
-func TestACheckThatIsLateInAnOverloadIsShedAndNotDenied(t *testing.T) {
+func TestACheckThatIsLateAtAHealthyRedisIsNotDenied(t *testing.T) {
 	t.Parallel()
-	store := &lateStore{saturatedStore: saturatedStore{Store: openRedis(t)}}
+	store := &lateStore{Store: openRedis(t)}
 	a, _ := startShedding(t, store, true)
-	check := func(user string) error {
+	entries := []rules.Entry{{Key: "user", Value: "ann"}}
+	request := enforce.Request{Domain: "api", Descriptors: []enforce.Descriptor{{Entries: entries}}}
+	eventually(t, "a check gets an error after its admission", func() bool {
 		ctx, cancel := context.WithTimeout(peer.NewContext(t.Context(), new(peer.Peer)), 45*time.Millisecond)
 		defer cancel()
-		entries := []rules.Entry{{Key: "user", Value: user}}
-		request := enforce.Request{Domain: "api", Descriptors: []enforce.Descriptor{{Entries: entries}}}
-		return a.decideInTurn(ctx, request, new(enforce.Decision))
-	}
-	eventually(t, "a check is shed after its admission", func() bool {
-		store.room.Store(0)
-		_ = check("bob") // so that the queue sheds
-		store.room.Store(100)
 		before := store.late.Load()
-		return errors.Is(check("ann"), shed.ErrOverloaded) && store.late.Load() > before
+		err := a.decideInTurn(ctx, request, new(enforce.Decision))
+		return errors.Is(err, context.DeadlineExceeded) && store.late.Load() > before
 	})
 }
 

@@ -84,8 +84,8 @@ type Take struct {
 	// Patient says that the request is denied, or a settlement may count twice, if the store does not answer. So it is worth
 	// waiting longer for a slow store.
 	Patient bool
-	// SendBy is zero unless the agent is overloaded. A take that still queues at that time would hardly be answered before
-	// its deadline, so the store may fail it with ErrOutOfTime, and spare its server the work.
+	// SendBy is zero unless the request has a short deadline, and may go without a decision. A take that still queues at
+	// that time would hardly be answered in time, so the store may fail it with ErrOutOfTime, and spare its server the work.
 	SendBy time.Time
 	// Mark is zero unless the take belongs to a settlement that counts once. The store then charges nothing if it has a
 	// mark of that name, and otherwise writes the mark in the same step as the charges. All keys must be in the mark's
@@ -98,7 +98,8 @@ type TakeResult struct {
 	// Waited is how long the take has waited for the store at most. It is set after an error.
 	Waited time.Duration
 	// Unanswered is how long the store had left a call unanswered when the take gave up, whoever made that call. It is
-	// set after an error, and at least OutageAfter if the store's last call has failed.
+	// set after an error, and at least OutageAfter if the store's last call has failed. For a take with SendBy it is 0
+	// until the store has been slow for as long as a take without a deadline would wait.
 	Unanswered time.Duration
 
 	Now      quota.Micros // the store's clock, which every verdict refers to; 0 if Copied

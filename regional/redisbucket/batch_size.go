@@ -125,6 +125,7 @@ func (l *batchQueue) flush(s *Store, groups []*group) {
 	if requests == 0 {
 		return
 	}
+	l.noteDuration(took)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !failed && l.sizer.needsProbe(requests, took) {

@@ -185,7 +185,7 @@ func TestATakeThatWasSentOutlastsItsSendBy(t *testing.T) {
 	}
 	release()
 	queued(t, s, 0)
-	if !w.isSentBy(t.Context(), time.Now()) {
+	if !w.isSentWithin(t.Context(), 0) {
 		t.Fatal("it counts as unsent")
 	}
 	if a := s.await(t.Context(), w, patient, 0); !a.admitted() {

@@ -18,9 +18,13 @@ import (
 // enforce.TakeResult.Unanswered. It is at least enforce.OutageAfter if the server is known to be failing. Time after
 // the deadline of ctx does not count: if the caller wakes late, this process was stalled, and the answer may have been
 // there all along.
-func (s *Store) unanswered(ctx context.Context, partition int) time.Duration {
+//
+// A take with a SendBy can go without a decision, so it need not take a pause for an outage. It gets 0 until the server
+// has been silent, or too slow for all such takes, for Config.Patience.
+func (s *Store) unanswered(ctx context.Context, partition int, sendBy time.Time) time.Duration {
+	l := s.queueOf(partition)
 	var silence time.Duration
-	if sentAt := time.Duration(s.queueOf(partition).sentAt.Load()); sentAt != 0 {
+	if sentAt := time.Duration(l.sentAt.Load()); sentAt != 0 {
 		until := time.Since(s.start)
 		if deadline, ok := ctx.Deadline(); ok {
 			until = min(until, deadline.Sub(s.start))
@@ -30,7 +34,22 @@ func (s *Store) unanswered(ctx context.Context, partition int) time.Duration {
 	if s.failing(partition) || s.breakerOf(partition).State() != gobreaker.StateClosed {
 		return max(silence, enforce.OutageAfter)
 	}
-	return silence
+	if sendBy.IsZero() {
+		return silence
+	}
+	if slowFor := silence + time.Duration(l.slowFor.Load()); slowFor >= s.cfg.Patience {
+		return slowFor
+	}
+	return 0
+}
+
+// noteDuration updates slowFor after a flush.
+func (l *batchQueue) noteDuration(took time.Duration) {
+	if took < enforce.OutageAfter {
+		l.slowFor.Store(0)
+	} else {
+		l.slowFor.Add(int64(took))
+	}
 }
 
 // minWait returns the minimum time that a take waits for the server, even if its deadline is near. Config.Budget is the

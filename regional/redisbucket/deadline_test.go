@@ -40,6 +40,52 @@ func TestACallStaysUnansweredAfterItsCallerHasLeft(t *testing.T) {
 	eventually(t, "the answer ends that", func() bool { return !isOutage() })
 }
 
+// takeOrShed makes a take that may go without a decision, and returns TakeResult.Unanswered.
+func takeOrShed(t *testing.T, s *Store, take enforce.Take) time.Duration {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*enforce.OutageAfter)
+	defer cancel()
+	take.SendBy = time.Now().Add(enforce.OutageAfter)
+	res, _ := s.Take(ctx, take)
+	return res.Unanswered
+}
+
+func TestAPauseIsNoOutageForATakeThatMayBeShed(t *testing.T) {
+	t.Parallel()
+	r := redistest.Run(t)
+	s := openAt(t, r.URL(), nil)
+	take := of(connected(t, s), ask("k", 1, tenADay))
+	if err := r.Pause(); err != nil {
+		t.Fatal(err)
+	}
+	for range 5 {
+		if unanswered := takeOrShed(t, s, take); unanswered != 0 {
+			t.Fatalf("have %v, want 0 within a patience of %v", unanswered, s.cfg.Patience)
+		}
+	}
+	if err := r.Resume(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestAServerThatAlwaysAnswersTooLateIsAnOutage(t *testing.T) {
+	t.Parallel()
+	const delay = 4 * enforce.OutageAfter
+	p := newProxy(t, shared.Addr())
+	s := openAt(t, p.url(), func(c *Config) {
+		c.Budget = 10 * delay
+		c.Timeout = patient
+	})
+	take := of(connected(t, s), ask("k", 1, tenADay))
+	p.delay.Store(int64(delay))
+	eventually(t, "the slow calls add up", func() bool { return takeOrShed(t, s, take) >= s.cfg.Patience })
+	p.delay.Store(0)
+	eventually(t, "a prompt answer ends that", func() bool {
+		takeOrShed(t, s, take)
+		return s.queueOf(0).slowFor.Load() == 0
+	})
+}
+
 func TestShortDeadlinesDoNotOpenTheBreaker(t *testing.T) {
 	t.Parallel()
 	p := newProxy(t, shared.Addr())

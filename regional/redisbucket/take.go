@@ -36,7 +36,7 @@ func (s *Store) Take(ctx context.Context, t enforce.Take) (res enforce.TakeResul
 			maxBudgetAsks)
 	}
 	if err := ctx.Err(); err != nil {
-		res.Unanswered = s.unanswered(ctx, s.destinationOf(&t).partition)
+		res.Unanswered = s.unanswered(ctx, s.destinationOf(&t).partition, t.SendBy)
 		return res, takeFailed(err)
 	}
 	if s.cluster != nil {
@@ -105,22 +105,19 @@ func (s *Store) send(ctx context.Context, t *enforce.Take, timeout, more time.Du
 		return answer{err: err}
 	}
 	partition := w.partition
-	var a answer
-	if t.SendBy.IsZero() || w.isSentBy(ctx, t.SendBy) {
-		a = s.await(ctx, w, timeout, more)
-	} else {
-		a = s.giveUp(w, enforce.ErrOutOfTime, timeout)
-	}
+	a := s.await(ctx, w, timeout, more)
 	if a.err != nil {
-		a.unanswered = s.unanswered(ctx, partition)
+		a.unanswered = s.unanswered(ctx, partition, t.SendBy)
+	} else if !t.SendBy.IsZero() {
+		s.queueOf(partition).slowFor.Store(0)
 	}
 	return a
 }
 
-// isSentBy waits for a request's answer until at, and reports whether a flush has taken the request by then. If not,
+// isSentWithin waits some time for a request's answer, and reports whether a flush has taken the request by then. If not,
 // none will.
-func (w *waiter) isSentBy(ctx context.Context, at time.Time) bool {
-	w.budget.Reset(time.Until(at))
+func (w *waiter) isSentWithin(ctx context.Context, wait time.Duration) bool {
+	w.budget.Reset(wait)
 	select {
 	case <-w.done:
 		w.done <- struct{}{} // for await
@@ -136,13 +133,21 @@ func (w *waiter) isSentBy(ctx context.Context, at time.Time) bool {
 // it still learns whether tokens were taken.
 func (s *Store) await(ctx context.Context, w *waiter, timeout, more time.Duration) answer {
 	late, ended := s.late, ctx.Done()
-	hopeless := len(w.budgets) > 0 && more == 0 && s.unanswered(ctx, w.partition) >= enforce.OutageAfter
+	hopeless := len(w.budgets) > 0 && more == 0 && s.unanswered(ctx, w.partition, w.sendBy) >= enforce.OutageAfter
 	if left, ok := timeForBudgets(ctx, w, hopeless); ok && left < timeout {
 		timeout = left
 		more = 0
 		late = enforce.ErrOutOfTime
 	}
-	w.budget.Reset(timeout)
+	left := timeout
+	if !w.sendBy.IsZero() {
+		began := time.Now()
+		if !w.isSentWithin(ctx, min(w.sendBy.Sub(began), timeout)) {
+			return s.giveUp(w, enforce.ErrOutOfTime, timeout)
+		}
+		left -= time.Since(began)
+	}
+	w.budget.Reset(left)
 	for {
 		select {
 		case <-w.done:

@@ -6,14 +6,15 @@ import (
 	"time"
 )
 
-// If a check runs out of time in an overloaded agent, the cause is the backlog, and neither its client nor an outage.
-// The fallback would deny a client who is below their limit, or admit them with a debt, whose charging adds to the
-// backlog. So such a check is shed after all: it gets an error, is charged nothing, and starts no outage.
+// If a check with a short deadline runs out of time at a healthy store, the cause is a backlog or a brief pause, and
+// neither its client nor an outage. The fallback would deny a client who is below their limit, or admit them with a
+// debt, whose charging adds to the backlog. So such a check is shed after all: it gets an error, is charged nothing, and
+// starts no outage.
 
 type sendByKey struct{}
 
-// WithSendBy marks a check that an overloaded agent has admitted, and gives it an enforce.Take.SendBy. If its first
-// store call runs out of time, Decide returns enforce.ErrOutOfTime, or the error of the context.
+// WithSendBy marks a check that may be shed, and gives it an enforce.Take.SendBy. If its first store call runs out of
+// time, Decide returns enforce.ErrOutOfTime, or the error of the context.
 func WithSendBy(ctx context.Context, at time.Time) context.Context {
 	return context.WithValue(ctx, sendByKey{}, at)
 }
@@ -37,5 +38,5 @@ func (t *task) sendBy(ctx context.Context, g *group) time.Time {
 // isShed reports whether the store error that diagnose has classified ends the request. During an outage the
 // fallback decides it.
 func (t *task) isShed() bool {
-	return t.timeout != noTimeout && !t.last.sendBy.IsZero() && !t.over() && !t.e.outage.Down()
+	return t.timeout == deadlineTooShort && !t.last.sendBy.IsZero() && !t.over()
 }

@@ -28,22 +28,29 @@ func (w *world) decideOverloaded(descriptors ...enforce.Descriptor) (enforce.Dec
 	return w.e.Decide(WithSendBy(w.t.Context(), someTime), w.now, req)
 }
 
-func TestALateCheckOfAnOverloadedAgentIsShedAndBeginsNoOutage(t *testing.T) {
-	for _, unanswered := range []time.Duration{0, enforce.OutageAfter} {
-		for _, key := range []string{"user=a", "bucket=a"} {
-			w := newWorld(t, localFullRules, func(c *Config) {
-				c.Failed = func(err error) { t.Errorf("it has logged %v", err) }
-			})
-			healthy := w.e.cfg.Store
-			store := &backloggedStore{Store: healthy, unanswered: unanswered}
-			w.e.cfg.Store = store
-			_, err := w.decideOverloaded(d(key))
-			if !errors.Is(err, enforce.ErrOutOfTime) || w.e.outage.Down() || !store.sendBy.Equal(someTime) {
-				t.Errorf("%s after %v: have %v, outage %v, SendBy %v", key, unanswered, err, w.e.outage.Down(), store.sendBy)
-			}
-			w.e.cfg.Store = healthy
-			w.wantPassing("nothing was charged", 10, key)
+func TestALateCheckIsShedAndBeginsNoOutage(t *testing.T) {
+	for _, key := range []string{"user=a", "bucket=a"} {
+		w := newWorld(t, localFullRules, func(c *Config) {
+			c.Failed = func(err error) { t.Errorf("it has logged %v", err) }
+		})
+		healthy := w.e.cfg.Store
+		store := &backloggedStore{Store: healthy}
+		w.e.cfg.Store = store
+		_, err := w.decideOverloaded(d(key))
+		if !errors.Is(err, enforce.ErrOutOfTime) || w.e.outage.Down() || !store.sendBy.Equal(someTime) {
+			t.Errorf("%s: have %v, outage %v, SendBy %v", key, err, w.e.outage.Down(), store.sendBy)
 		}
+		w.e.cfg.Store = healthy
+		w.wantPassing("nothing was charged", 10, key)
+	}
+}
+
+func TestALateCheckBeginsAnOutageIfTheStoreIsToBlame(t *testing.T) {
+	w := newWorld(t, localFullRules, func(c *Config) {
+		c.Store = &backloggedStore{Store: c.Store, unanswered: enforce.OutageAfter}
+	})
+	if decision, err := w.decideOverloaded(d("bucket=a")); err != nil || decision.Over || !w.e.outage.Down() {
+		t.Errorf("have %+v, %v, outage %v", decision, err, w.e.outage.Down())
 	}
 }
 

@@ -168,6 +168,8 @@ func toStatus(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
 		return status.FromContextError(ctx.Err()).Err()
+	case errors.Is(err, context.DeadlineExceeded):
+		return status.FromContextError(err).Err()
 	case errors.Is(err, shed.ErrOverloaded):
 		return shedStatus.Err()
 	case errors.Is(err, rules.ErrOverride), errors.Is(err, enforce.ErrTooManyDescriptors),

@@ -32,8 +32,6 @@ type AdmissionQueue struct {
 	cfg  QueueConfig
 	// shedding says that one of the FIFOs sheds. It can be read without the gate's lock.
 	shedding atomic.Bool
-	// shedsLate is fifo.shedsLate of the checks, likewise.
-	shedsLate atomic.Bool
 
 	byKind [kinds]fifo
 	// rejected holds the requests that are shed, but whose callers have not been woken yet: see QueueConfig.PerRound.
@@ -197,7 +195,6 @@ func (a *AdmissionQueue) endRound(now time.Duration) {
 		shedding = shedding || q.shedding
 	}
 	a.shedding.Store(shedding)
-	a.shedsLate.Store(a.byKind[Check].shedsLate())
 }
 
 func (a *AdmissionQueue) notifyRejected(maximum int) {
@@ -212,7 +209,6 @@ func (a *AdmissionQueue) notifyRejected(maximum int) {
 func (a *AdmissionQueue) releaseAll() {
 	a.notifyRejected(len(a.rejected))
 	a.shedding.Store(false)
-	a.shedsLate.Store(false)
 	for kind := range kinds {
 		for q := &a.byKind[kind]; len(q.waiters) > 0; {
 			q.admitOldest()

@@ -13,8 +13,8 @@
 // Permits are not returned, so a request that goes on to wait for tokens holds up no other.
 //
 // A queue absorbs a burst, or a pause of Redis. It begins to shed when it is long and has not been empty for a second,
-// as in CoDel, or when a check has spent half of its timeout in it. It stops when it sheds less than about 5 %.
-// Meanwhile it also sheds the admitted checks that cannot meet a short deadline (late.go).
+// as in CoDel, or for 100 ms if checks spend half of their timeout in it. It stops when it sheds less than about 5 %.
+// An admitted check that cannot meet a short deadline also goes without a decision (late.go).
 //
 // VOCABULARY.md defines the project's own terms.
 package shed

@@ -6,6 +6,9 @@ const (
 	// drainWithin is how long a queue may stay non-empty before it sheds. That outlasts a Redis pause of 250 ms: at 50 %
 	// load, its backlog is gone 500 ms after it began.
 	drainWithin = time.Second
+	// expireFor replaces drainWithin in a queue whose checks run out of time. It outlasts a stall of the agent, such as a
+	// garbage collection, after which shedding would reject checks that could be decided.
+	expireFor = 100 * time.Millisecond
 	// longWait is the queueing delay from which a queue counts as long. A few hundred callers in a closed loop keep the
 	// queue non-empty too, but stay below this delay, and are not shed.
 	longWait = 250 * time.Millisecond
@@ -45,9 +48,7 @@ type fifo struct {
 
 	periodBegan    time.Duration
 	admitted, shed int     // in this period
-	late           int     // of admitted: see ShedLate
 	rate           float64 // admissions a second in the last period
-	wasHopeless    bool    // isHopeless of the last period
 }
 
 // waiter is a request in a queue.
@@ -111,7 +112,9 @@ func (q *fifo) expire(now time.Duration, lastStall stall) (rejected []waiter) {
 		case now < w.hardDeadline:
 			kept = append(kept, w)
 		case q.kind == Check && !lastStall.explains(w, now):
-			q.beginShedding(now)
+			if now-q.standingSince >= expireFor {
+				q.beginShedding(now)
+			}
 			rejected = append(rejected, w)
 		default:
 			w.answer <- nil
@@ -154,7 +157,6 @@ func (q *fifo) rollPeriod(now time.Duration) {
 	if wasIdle || q.shed*recoveryRatio <= q.admitted {
 		q.shedding = false
 	}
-	q.wasHopeless = q.isHopeless()
 	q.rate = float64(q.admitted) / took.Seconds()
 	q.beginPeriod(now)
 }
@@ -163,5 +165,4 @@ func (q *fifo) beginPeriod(now time.Duration) {
 	q.periodBegan = now
 	q.admitted = 0
 	q.shed = 0
-	q.late = 0
 }

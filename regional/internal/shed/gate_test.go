@@ -69,6 +69,28 @@ func TestAPauseOfRedisShedsNothing(t *testing.T) {
 	}
 }
 
+func TestOneStallOfTheAgentShedsOnlyTheChecksThatItHasDelayed(t *testing.T) {
+	runRig(t, agent, func(t *testing.T, r *rig) {
+		f := traffic{queue: r.grpc, kind: Check, timeout: 20 * ms}
+		r.offer(&f, capacity/2, 2*time.Second)
+		time.Sleep(time.Second)
+		r.mu.Lock()
+		r.busyUntil = time.Now().Add(60 * ms)
+		r.mu.Unlock()
+		for range 100 {
+			time.Sleep(5 * ms)
+			if r.grpc.Shedding() {
+				t.Error("the queue sheds")
+				break
+			}
+		}
+		r.callers.Wait()
+		if delayed := capacity / 2 * 60 / 1000; f.shed() == 0 || f.shed() > delayed {
+			t.Errorf("have %+v, want up to %d shed", f, delayed)
+		}
+	})
+}
+
 func TestMoneyIsShedLast(t *testing.T) {
 	for _, flooding := range []Kind{Check, Cost, Settlement} {
 		runRig(t, redis, func(t *testing.T, r *rig) {

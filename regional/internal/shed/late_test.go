@@ -2,6 +2,7 @@ package shed
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 )
@@ -16,10 +17,10 @@ func sendWithin(a *AdmissionQueue, kind Kind, timeout time.Duration) time.Durati
 	return 0
 }
 
-func TestOnlyChecksWithShortDeadlinesAreShedLateAndOnlyInAnOverload(t *testing.T) {
+func TestOnlyChecksWithShortDeadlinesAreShedLate(t *testing.T) {
 	runRig(t, redis, func(t *testing.T, r *rig) {
 		r.grpc.cfg.MinWait = 5 * ms
-		if have := sendWithin(r.grpc, Check, 21*ms); have != 0 {
+		if have := sendWithin(r.grpc, Check, 21*ms); have != 14*ms {
 			t.Errorf("before the overload: have %v", have)
 		}
 		r.offer(&traffic{queue: r.grpc, kind: Check, timeout: 20 * ms}, 2*capacity, time.Second)
@@ -45,22 +46,20 @@ func TestOnlyChecksWithShortDeadlinesAreShedLateAndOnlyInAnOverload(t *testing.T
 	})
 }
 
-func TestARedisThatIsAlwaysTooLateIsLeftToTheFallback(t *testing.T) {
-	for late, wantShedsLate := range map[int]bool{capacity / 2: true, capacity: false} {
-		runRig(t, redis, func(t *testing.T, r *rig) {
-			flood := traffic{queue: r.grpc, kind: Check, timeout: 20 * ms}
-			r.offer(&flood, 2*capacity, 2*time.Second)
-			for range late * 3 / 2 {
-				time.Sleep(time.Second / time.Duration(late))
-				_ = r.grpc.ShedLate()
-			}
-			if have := sendWithin(r.grpc, Check, 20*ms) > 0; have != wantShedsLate {
-				t.Errorf("with %d late checks a second: want %v, have %v", late, wantShedsLate, have)
-			}
-			r.callers.Wait()
-			if want, have := flood.shed()+late*3/2, r.gate.Report().Checks; have != want {
-				t.Errorf("%d were shed, and %d reported", want, have)
-			}
-		})
-	}
+func TestALateCheckIsReportedAsShedOnlyInAnOverload(t *testing.T) {
+	runRig(t, redis, func(t *testing.T, r *rig) {
+		if err := r.grpc.Late(); !errors.Is(err, context.DeadlineExceeded) || r.gate.Report().Checks != 0 {
+			t.Errorf("before the overload: have %v", err)
+		}
+		flood := traffic{queue: r.grpc, kind: Check, timeout: 20 * ms}
+		r.offer(&flood, 2*capacity, time.Second)
+		time.Sleep(700 * ms)
+		if err := r.grpc.Late(); !errors.Is(err, ErrOverloaded) {
+			t.Errorf("have %v", err)
+		}
+		r.callers.Wait()
+		if want, have := flood.shed()+1, r.gate.Report().Checks; have != want {
+			t.Errorf("%d were shed, and %d reported", want, have)
+		}
+	})
 }
