@@ -16,7 +16,7 @@ await says 'n2 .* is not responding to the leader' quoratectl doctor
 await says 'quota held by eu' quoratectl doctor
 await says '^agents *ok *2 agents' quoratectl doctor
 
-#@ What it held of a rate limit counts as spent
+#@ The removed region's tokens count as spent
 await says 200 check us-1 needs-both-shares 70
 
 #@ Start the region's Redis and coordinator
