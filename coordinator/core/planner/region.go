@@ -26,6 +26,8 @@ type region struct {
 	newKeysWithoutStore pacer
 	// awayCounters is ledger.Session.Counters of the store that they have last reached. It outlasts that session.
 	awayCounters string
+	// uses has the last report of local-first usage of each agent, whether it reaches the store or not.
+	uses map[string]countedUse
 	// debited has the last reports whose usage the tallies were debited with.
 	debited recentReports
 
@@ -68,7 +70,6 @@ type agent struct {
 	// reported has the keys that the agent has reported since it last got quota.Elsewhere.
 	reported []quota.Key
 	waits    bool // for quota.Elsewhere, which is pushed to it
-	use      countedUse
 	// debitedSeq is the number of its last sync whose usage the tallies were debited with.
 	debitedSeq uint64
 	census     uint64 // the ID of the last one that it has got
@@ -135,6 +136,7 @@ func (r *region) agent(name string) *agent {
 // removeAgent forgets an agent. Assignments that were sent to it must be sent to another one.
 func (r *region) removeAgent(name string) {
 	r.agents = slices.DeleteFunc(r.agents, func(a agent) bool { return a.name == name })
+	delete(r.uses, name)
 	for k, f := range r.flights {
 		if f.agent == name {
 			f.agent = ""

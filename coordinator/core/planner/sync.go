@@ -20,6 +20,7 @@ func (t *Term) Receive(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest
 	if lr == nil || wrongCluster(l, req) {
 		return nil
 	}
+	t.countUse(now, r, req)
 	if req.StoreAway {
 		r.heardFallback(now, req, t.timing)
 		r.noteOutage(now, req)
@@ -39,7 +40,6 @@ func (t *Term) Receive(now quota.Micros, l *ledger.Ledger, req quota.SyncRequest
 	if s := lr.Session; s != nil && s.Incarnation == req.Incarnation.ID {
 		config = req.Config
 	}
-	t.countUse(now, r, req)
 	if req.RoundTrip > 0 {
 		t.charges.NoteSync(now, r.name, quota.MicrosOf(req.RoundTrip), quota.MicrosOf(req.Transit))
 	}
@@ -299,6 +299,7 @@ func (t *Term) Answer(now, checked quota.Micros, l *ledger.Ledger, req quota.Syn
 		return resp
 	case req.StoreAway:
 		resp.Asleep, resp.Config = asleep(l, lr, req), newest()
+		resp.Use = t.answerUse(now, r, req)
 		t.answerFallback(now, l, req, &resp)
 		if resp.Config != nil && lr.Offered == 0 {
 			// The region was removed and added again. Others have its share until it adopts rules.

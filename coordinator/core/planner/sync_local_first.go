@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"maps"
+
 	"github.com/quorate/quorate/coordinator/core/planner/internal/localfirst"
 	"github.com/quorate/quorate/coordinator/quota"
 )
@@ -19,6 +21,7 @@ type localFirst struct {
 // countedUse holds the result of an agent's last usage report until the response is sent.
 type countedUse struct {
 	seq    uint64
+	at     quota.Micros
 	answer quota.UseAnswer
 }
 
@@ -39,23 +42,35 @@ func (t *Term) SpentTogether(now quota.Micros, k quota.Key, limit quota.Capacity
 	return spent
 }
 
-// countUse applies a sync's usage report at most once. Only agents known to this term can have a valid report.
+// countUse applies a sync's usage report at most once, also that of an agent without its store. Only agents known to
+// this term can have a valid report.
 func (t *Term) countUse(now quota.Micros, r *region, req quota.SyncRequest) {
 	if req.Use == nil || req.Use.Term != t.number {
 		return
 	}
-	a := r.agent(req.Agent)
-	if a == nil || req.Seq <= a.use.seq {
+	isKnown := r.agent(req.Agent) != nil || r.away[req.Agent] != nil
+	if !isKnown || req.Seq <= r.uses[req.Agent].seq {
 		return
 	}
-	a.use = countedUse{req.Seq, t.localFirst.buckets.Count(now, r.name, req.Use)}
+	store := localfirst.StoreCurrent
+	switch {
+	case req.StoreAway:
+		store = localfirst.StoreAway
+	case now-r.storeAwayAt < awayReportAge:
+		store = localfirst.StoreBehind
+	}
+	maps.DeleteFunc(r.uses, func(_ string, u countedUse) bool { return now-u.at > t.timing.Lifetime() })
+	if r.uses == nil {
+		r.uses = map[string]countedUse{}
+	}
+	r.uses[req.Agent] = countedUse{seq: req.Seq, at: now, answer: t.localFirst.buckets.Count(now, r.name, store, req.Use)}
 }
 
 // answerUse returns the response to a sync's usage report, including the parameters for the next report.
 func (t *Term) answerUse(now quota.Micros, r *region, req quota.SyncRequest) *quota.UseAnswer {
 	var answer quota.UseAnswer
-	if a := r.agent(req.Agent); a != nil && a.use.seq == req.Seq {
-		answer = a.use.answer
+	if counted := r.uses[req.Agent]; counted.seq == req.Seq {
+		answer = counted.answer
 	}
 	answer.Term = t.number
 	answer.Now = now

@@ -38,6 +38,9 @@ func (l *Loop) receive(ctx context.Context, m *Message, open *exchange) state {
 	switch {
 	case e.Asleep != nil: // the answer to an agent whose store is unavailable, so nothing can be stored
 		l.cfg.Local.Asleep(*e.Asleep)
+		if m.Use != nil && open != nil {
+			l.cfg.Local.ReceiveUsageWithoutStore(m.Use, (l.now() - open.sent).Duration())
+		}
 		return l.resume(s)
 	case e.Renew != nil:
 		l.measure(open, m)

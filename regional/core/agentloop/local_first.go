@@ -2,6 +2,7 @@ package agentloop
 
 import (
 	"context"
+	"time"
 
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/regional/bucket"
@@ -25,6 +26,12 @@ func (r *Region) ReportUsage(req *quota.SyncRequest) { r.cfg.Enforcer.ReportUse(
 // ReceiveUsage implements Local.
 func (r *Region) ReceiveUsage(ctx context.Context, a *quota.UseAnswer, sent bucket.State) error {
 	return r.cfg.Enforcer.HearUse(ctx, r.cfg.Now(), a, sent)
+}
+
+// ReceiveUsageWithoutStore implements Local.
+func (r *Region) ReceiveUsageWithoutStore(a *quota.UseAnswer, ago time.Duration) {
+	now := r.cfg.Now()
+	r.cfg.Enforcer.HearUseWithoutStore(now, a, now-ago)
 }
 
 // checkUsageTimer makes a sync due if unreported usage has waited long enough. Otherwise it returns the time until

@@ -112,6 +112,8 @@ func (*local) ReportUsage(*quota.SyncRequest)  {}
 
 func (*local) ReceiveUsage(context.Context, *quota.UseAnswer, bucket.State) error { return nil }
 
+func (*local) ReceiveUsageWithoutStore(*quota.UseAnswer, time.Duration) {}
+
 func (l *local) Adopt(_ context.Context, _ string, c quota.Config) error {
 	l.adopted = c.Version
 	return nil

@@ -105,6 +105,8 @@ type Local interface {
 	UsageDue() quota.Micros
 	ReportUsage(*quota.SyncRequest)
 	ReceiveUsage(ctx context.Context, a *quota.UseAnswer, sent bucket.State) error
+	// ReceiveUsageWithoutStore takes the answer to a sync that was sent so long ago, while the store was unavailable.
+	ReceiveUsageWithoutStore(a *quota.UseAnswer, ago time.Duration)
 }
 
 // Demand counts what the region needs from the coordinator, as a demand.Tracker does.

@@ -30,7 +30,7 @@ type exchange struct {
 	state bucket.State
 	// early is the usage that was sent in extra messages while req awaited its answer.
 	early []quota.Usage
-	// storeErr says why the store could not be read. If it is set, req reports nothing.
+	// storeErr says why the store could not be read. If it is set, req reports no demand.
 	storeErr error
 }
 
@@ -123,12 +123,13 @@ func (l *Loop) request(ctx context.Context, x *exchange, r reading) state {
 	return l.send(x)
 }
 
-// requestWithoutStore sends the reduced sync of an agent whose store is unavailable. It only asks which standing shares
-// are lent out, and for newer rules. why is the store's error.
+// requestWithoutStore sends the reduced sync of an agent whose store is unavailable. It asks which standing shares
+// are lent out, and for newer rules, and reports the usage of local-first rate limits. why is the store's error.
 func (l *Loop) requestWithoutStore(ctx context.Context, x *exchange, why error) state {
 	l.reportWithoutStore()
 	if known, config, ok := l.cfg.Local.StoreUnavailable(); ok && ctx.Err() == nil {
 		if x.req, ok = l.keeper.Away(l.cfg.Clocks(), known, config); ok {
+			l.cfg.Local.ReportUsage(&x.req)
 			x.storeErr = why
 			l.problem(why)
 			return l.send(x)

@@ -17,7 +17,7 @@ import (
 // their buckets. If two regions each admit 30 of a burst of 100, a bucket falls from 70 to about 40 once the answer to
 // its report includes the other region's usage. If the other region then refunds its 30, the bucket gets them back.
 //
-// UseDue, ReportUse and HearUse are for the sync loop, and only one goroutine may call them.
+// UseDue, ReportUse, HearUse and HearUseWithoutStore are for the sync loop, and only one goroutine may call them.
 
 // recordUsage adds what an admitted ask has charged or refunded to the next report, if its limit is local-first.
 // The holding bucket.Allowed means that a policy has failed open, so the ask has charged nothing.
@@ -89,6 +89,15 @@ func (e *Enforcer) HearUse(ctx context.Context, now time.Duration, a *quota.UseA
 		}
 	}
 	return nil
+}
+
+// HearUseWithoutStore is HearUse for a sync that was sent at sentAt, while the store was unavailable. It caps the
+// in-memory buckets of the keys whose limit the regions together have exceeded, or two regions without their stores
+// would each admit the whole rate. Other keys keep their parts, because no refund would restore those.
+func (e *Enforcer) HearUseWithoutStore(now time.Duration, a *quota.UseAnswer, sentAt time.Duration) {
+	for _, c := range e.reporter.ReceiveDebts(now, a) {
+		e.outage.Denials.Note(sentAt, c.Key, &bucket.Verdict{Level: c.Level})
+	}
 }
 
 // UseCounts returns how many requests under local-first rate limits the leader has counted globally, and how many were

@@ -200,10 +200,12 @@ func (t *task) chargeLocally(b outage.Buckets, it *item) {
 		}
 	case it.count.cost > 0:
 		it.v = b.Charge(a, it.v)
+		t.e.recordUsage(t.now, it.limit, a, &it.v)
 	case it.count.cost < 0:
 		if it.v.Uncharged = -a.Cost; errors.Is(t.err, errNotAsked) { // else the failed call may have refunded it
 			it.v = b.Refund(*a, it.v)
 		}
+		t.e.recordUsage(t.now, it.limit, a, &it.v)
 	}
 }
 

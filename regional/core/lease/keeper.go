@@ -247,7 +247,7 @@ func (k *Keeper) Response(now Clock, r quota.SyncResponse) (Effects, error) {
 		return e, fmt.Errorf("answer to sync %d: %w", r.Seq, err)
 	}
 	if s.storeAway {
-		k.schedule.failed(now, k.cfg.Rand) // ask the store again, as after any failure
+		k.schedule.answeredAway(now, k.cfg.Rand)
 		return e, nil
 	}
 	k.schedule.answered(now, r.TTL, k.cfg.Rand)

@@ -15,6 +15,9 @@ const (
 	// The backoff doubles from firstBackoff to lastBackoff, or to TTL/8 if that is less.
 	firstBackoff = 100 * quota.Second / 1000
 	lastBackoff  = 2 * quota.Second
+	// awayGap is the longest time between two syncs of an agent without its store that get an answer. They report the
+	// usage of local-first rate limits, which the leader counts only while it is fresh.
+	awayGap = quota.Second
 	// freeRedirects is how many leader redirects in a row cost no backoff.
 	freeRedirects = 2
 	// maxStretch is how many times longer an idle agent of a large region waits between two syncs. That is never longer
@@ -164,6 +167,12 @@ func (s *schedule) failed(now Clock, random func() float64) {
 	s.renewAt = now.Mono
 	s.sharedUntil = 0
 	s.notBefore = now.Mono + quota.Micros((0.5+0.5*random())*float64(wait))
+}
+
+// answeredAway backs off as after any failure, because the next sync asks the store again.
+func (s *schedule) answeredAway(now Clock, random func() float64) {
+	s.failed(now, random)
+	s.notBefore = min(s.notBefore, max(now.Mono+firstBackoff, s.sentAt+awayGap))
 }
 
 func (s *schedule) redirected(now Clock, random func() float64) {

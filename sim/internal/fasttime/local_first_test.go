@@ -92,6 +92,58 @@ func TestAClientWhoTakesAllInEveryRegionRepaysIt(t *testing.T) {
 	}
 }
 
+func TestTheExcessDoesNotGrowWhileStoresAreDown(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		policy string
+		down   []string
+	}{
+		{"local_full", []string{"ap"}},
+		{"local_full", []string{"us", "eu", "ap"}},
+		{"local", []string{"eu", "ap"}},
+	} {
+		doc := visitorRules("local_first, on_store_failure: "+tt.policy, fivePerSecond)
+		runVisitors(t, 3, doc, func(w *world, names []string) {
+			for _, name := range tt.down {
+				w.regions[name].redis.stop()
+			}
+			const bound, refilled = 3 * (5 + 3*5), 60 * 5
+			admitted, excess := w.takeAll(names, 5, time.Second/20, time.Minute)
+			t.Logf("%+v: %d pass and %d are refilled; the excess is %.0f of %d", tt, admitted, refilled, excess, bound)
+			if excess > bound || admitted < refilled*9/10 {
+				t.Fail()
+			}
+			every(time.Second/4, 20*time.Second, func(i int) { w.wantVisits("below the limit", 1, 1, names[i%3], "a") })
+		})
+	}
+}
+
+// One agent lowers the store for the use of eu, and then the other one charges it with what it has admitted alone.
+func TestUsageFromMemoryCountsOnceInItsOwnRegion(t *testing.T) {
+	t.Parallel()
+	runVisitors(t, 3, visitorRules("local_first", "unit: hour, requests_per_unit: 100"), func(w *world, _ []string) {
+		us := w.regions["us"]
+		lone := w.addAgent("us")
+		time.Sleep(10 * time.Second)
+		visitAt := func(a *agent, n int) {
+			all := us.agents
+			us.agents = []*agent{a}
+			w.wantVisits("at "+a.name, n, n, "us", "a")
+			us.agents = all
+			time.Sleep(3 * time.Second)
+		}
+		lone.client.Stop(true)
+		time.Sleep(3 * time.Second)
+		visitAt(lone, 30)
+		w.wantVisits("elsewhere", 10, 10, "eu", "a")
+		time.Sleep(3 * time.Second)
+		visitAt(us.agents[0], 1)
+		lone.client.Stop(false)
+		time.Sleep(10 * time.Second)
+		w.wantVisits("the rest", 59, 70, "us", "a")
+	})
+}
+
 // exhaust takes the limit of 10 in us, eu and ap, two seconds apart. It returns at 7 s.
 func (w *world) exhaust(address string) {
 	w.t.Helper()

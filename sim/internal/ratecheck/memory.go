@@ -25,6 +25,9 @@ type FromMemory struct {
 	// Part is the result of PartOf.
 	Part      quota.Capacity
 	IsBounded bool
+	// IsShared says that it counts against the bound of local_first too, as an admission of the Region.
+	IsShared bool
+	Region   int
 }
 
 // AdmitFromMemory records and checks an admission by a fallback bucket.
@@ -54,6 +57,10 @@ func (c *Checker) AdmitFromMemory(m FromMemory) {
 	if over := -g.headroom(c.World.Now()) - ctr.debt; over > 0 {
 		ctr.exceeded(over, "an agent's part of "+m.Part.String(), m.Agent, m.Cost)
 	}
+	if m.IsShared {
+		ctr.refresh()
+		ctr.admitShared(m.Region, m.Cost)
+	}
 }
 
 // RenewMemory records that an agent has read a key's level in the store, outside of any request.
@@ -79,6 +86,9 @@ func PartOf(limit, share quota.Capacity, agents int) quota.Capacity {
 func (c *Checker) GiveBackToMemory(agent string, k quota.Key, tokens quota.Tokens, came quota.Micros) {
 	if ctr := c.counterOf(k); ctr != nil && ctr.memories[agent] != nil {
 		ctr.memories[agent].central.GiveBack(came, tokens)
+		if ctr.shared != nil {
+			ctr.shared.central.GiveBack(c.World.Now(), tokens)
+		}
 	}
 }
 

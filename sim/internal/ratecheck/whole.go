@@ -94,13 +94,18 @@ func (c *counter) admitWhole(region int, cost quota.Tokens) {
 			return
 		}
 	}
-	if c.limit.Enforcement != rules.EnforcementLocalFirst || p.excuse != nil {
+	c.admitShared(region, cost)
+}
+
+// admitShared checks an admission against the bound of all regions together, if its limit is local-first.
+func (c *counter) admitShared(region int, cost quota.Tokens) {
+	if c.limit.Enforcement != rules.EnforcementLocalFirst || c.parts[region].excuse != nil {
 		return
 	}
 	c.Log.Apply(tolerance.LocalFirst, c.key)
 	c.shared.central.Admit(c.World.Now(), cost)
 	if over := -c.shared.headroom(c.World.Now()) - c.extra; over > 0 {
-		c.exceeded(over, "the bound of local_first", name, cost)
+		c.exceeded(over, "the bound of local_first", c.Regions[region], cost)
 	}
 }
 

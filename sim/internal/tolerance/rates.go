@@ -146,7 +146,7 @@ var (
 	})
 	Uncounted = add(Tolerance{
 		// Usage counts only in its own region if its report is lost, takes over two seconds, or goes to a former
-		// leader.
+		// leader. Of a store's outage, only the beginning and the end are such faults.
 		Name:   "the leader may not count a region's use",
 		Needs:  allOf(Disconnection | Edit),
 		Within: ReconnectTakes,
@@ -200,7 +200,8 @@ var (
 		Amount: "the tally's burst for each leader, and the rate that the region has held",
 	})
 	FullPart = add(Tolerance{
-		// Under local_full, each agent admits its part on top of the bound, as both burst and rate.
+		// Under local_full, each agent admits its part on top of the bound, as both burst and rate. While
+		// their store is down, parts that add up to a local-first limit count against its bound.
 		Name:   "an agent's part begins full",
 		Needs:  allOf(StoreFailure),
 		Amount: "one bucket of the agent's part for each process",

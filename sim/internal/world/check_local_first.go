@@ -38,10 +38,11 @@ func (r *region) isCounted() bool {
 	for _, a := range r.agents {
 		a.link.noteDelay()
 	}
-	if w.lost || r.down || r.loyal != nil || r.excuses.isCut || w.loop.Now() < r.excuses.troubledUntil {
+	if w.lost || r.loyal != nil || r.excuses.isCut || w.loop.Now() < r.excuses.troubledUntil {
 		return false
 	}
-	return w.session(r) != nil && !r.decidesBefore(w.truth.Current().Version)
+	reportsWithoutStore := r.down && w.truth.Region(r.name) != nil
+	return (reportsWithoutStore || w.session(r) != nil) && !r.decidesBefore(w.truth.Current().Version)
 }
 
 // checkNoWait checks that a request does not wait for the coordinators if its region has the whole limit.

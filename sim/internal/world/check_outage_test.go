@@ -38,6 +38,15 @@ func flap(p *Plan, down, up quota.Micros) {
 	}
 }
 
+func TestTheBoundOfLocalFirstHoldsThroughAnOutage(t *testing.T) {
+	p := outagePlan("unit: second, requests_per_unit: 10, quota: {enforcement: local_first}", 2, 60*quota.Second)
+	p.Load = nil
+	for _, r := range p.Regions {
+		p.Load = append(p.Load, Load{Region: r.Name, Curve: workload.Steady(30)})
+	}
+	keeps(t, p, 1)
+}
+
 // addClients adds some keys, and returns the number of the first.
 func addClients(p *Plan, n int) (first int) {
 	first = len(p.Keys)

@@ -35,6 +35,9 @@ func (a *agent) admitFromMemory(c *caller, k quota.Key, l *rules.Limit, cost quo
 			m := ratecheck.FromMemory{Agent: a.name, Key: k, Cost: cost, Came: c.came}
 			m.Part = r.largestPart(k, a.local.Agents())
 			m.IsBounded = policy == rules.OnStoreFailureBounded
+			isRoundedUp := m.Part.Burst*quota.Tokens(len(r.agents)) > l.Burst
+			m.IsShared = l.Whole && r.down && !isRoundedUp
+			m.Region = r.number
 			if m.IsBounded { // it may save up for a hit
 				m.Part.Burst = max(m.Part.Burst, l.Cost(quota.Token))
 			}

@@ -141,6 +141,7 @@ func (r *region) fail() {
 	}
 	r.down = true
 	r.downSince = r.w.loop.Now()
+	r.trouble(0)
 	if r.downSince-r.excuses.recoveredAt >= 2*quota.Second {
 		r.steadyUntil = r.downSince
 	}

@@ -100,6 +100,30 @@ func TestStrictLimitsKeepTheirBoundWhileRedisFails(t *testing.T) {
 	}
 }
 
+// The leader stays reachable, so the excess is that of healthy regions: a burst and 3 seconds of refill for each.
+func TestALocalFirstLimitKeepsItsBoundWhileRedisHangs(t *testing.T) {
+	t.Parallel()
+	l := limit{requests: 3, per: time.Second, algorithm: tokenBucket, isLocalFirst: true}
+	redis := redistest.Run(t)
+	s := startSite(t, layout{descriptors: descriptorsOf(l), redis: redis.URL(), agents: 2})
+	time.Sleep(4 * time.Second) // the agents count each other
+	greedy := &greedyClient{limit: l}
+	s.start(&greedy.history, flow{entry: l.of("greedy"), agents: s.us, perSecond: 6})
+	s.start(&greedy.history, flow{entry: l.of("greedy"), agents: s.others, perSecond: 6})
+	var modest history
+	s.start(&modest, flow{entry: l.of("modest"), agents: s.oneOfEachRegion(), perSecond: 2.4})
+
+	hang(t, redis, lengthen(25*time.Second, 2*time.Minute))
+	s.stopClients()
+
+	s.wantServed("a client below the limit", modest.all(), 0)
+	const bound = 3 * (3 + 3*3)
+	if greedy.excess() > bound && s.probe.p99() > standstill {
+		giveUp(t, "the machine was so busy that reports were too late to count")
+	}
+	greedy.wantAtMost(t, bound)
+}
+
 // One of three nodes hangs for longer than the region's session lasts. The limit is too small for a share, so the keys
 // on all nodes need remote charges.
 func TestASmallLimitServesAndHoldsWhileAClusterNodeHangs(t *testing.T) {

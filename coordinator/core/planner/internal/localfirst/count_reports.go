@@ -57,7 +57,7 @@ func New(maxKeys int) *Buckets {
 }
 
 // Count applies a region's usage report, and returns the response fields that depend on it.
-func (c *Buckets) Count(now quota.Micros, from string, r *quota.UseReport) quota.UseAnswer {
+func (c *Buckets) Count(now quota.Micros, from string, store Store, r *quota.UseReport) quota.UseAnswer {
 	by := c.regionID(from)
 	answer := quota.UseAnswer{Counted: now-r.Since <= quota.MaxUseAge}
 	answer.Refunded = c.refunded(now, r.Watched)
@@ -66,12 +66,21 @@ func (c *Buckets) Count(now quota.Micros, from string, r *quota.UseReport) quota
 		if i%prefetchBatch == 0 {
 			c.table.prefetch(r.Keys[i:min(i+prefetchBatch, len(r.Keys))])
 		}
+		var uncharged quota.Micros
+		switch store {
+		case StoreAway:
+			c.addUncharged(now, by, use, answer.Counted)
+		case StoreBehind:
+			uncharged = c.uncharged(now, by, use.Fingerprint)
+		case StoreCurrent:
+		}
 		b := c.bucketFor(now, use, answer.Counted)
 		if b == nil {
 			continue
 		}
 		b.add(now, by, use)
-		if full := b.fullAt - now - quota.MaxUseAge; b.usedBy == multipleRegions && full > max(use.Full, 0) {
+		full := b.fullAt - now - quota.MaxUseAge - uncharged
+		if b.usedBy == multipleRegions && full > max(use.Full, 0) {
 			answer.Behind = append(answer.Behind, quota.KeyBehind{Index: i, Full: full})
 		}
 	}

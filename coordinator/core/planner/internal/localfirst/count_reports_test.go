@@ -14,7 +14,8 @@ const second = quota.Second
 
 // reportKey reports the usage of one key, and returns the refill time in the response, or 0 if there is none.
 func reportKey(c *Buckets, now quota.Micros, region string, use quota.KeyUse) quota.Micros {
-	for _, b := range c.Count(now, region, &quota.UseReport{Since: now - second, Keys: []quota.KeyUse{use}}).Behind {
+	report := &quota.UseReport{Since: now - second, Keys: []quota.KeyUse{use}}
+	for _, b := range c.Count(now, region, StoreCurrent, report).Behind {
 		return b.Full
 	}
 	return 0
@@ -69,7 +70,7 @@ func TestOnlyARefundAnswersAWatch(t *testing.T) {
 		reportKey(c, second, "eu", quota.KeyUse{Used: 6 * second, Full: 6 * second})
 		reportKey(c, 2*second, "us", quota.KeyUse{Used: tc.used})
 		report := &quota.UseReport{Since: 3 * second, Watched: []quota.KeyWatch{{FullAt: 67 * second}}}
-		if have := c.Count(3*second, "eu", report).Refunded; !slices.Equal(have, tc.want) {
+		if have := c.Count(3*second, "eu", StoreCurrent, report).Refunded; !slices.Equal(have, tc.want) {
 			t.Errorf("%s: have %v, want %v", reason, have, tc.want)
 		}
 	}
@@ -78,7 +79,7 @@ func TestOnlyARefundAnswersAWatch(t *testing.T) {
 func TestOldUseIsNotCounted(t *testing.T) {
 	c := New(1000)
 	old := &quota.UseReport{Since: second, Keys: []quota.KeyUse{{Used: 60 * second, Full: 60 * second}}}
-	if a := c.Count(second+quota.MaxUseAge+1, "us", old); a.Counted || c.Len() > 0 {
+	if a := c.Count(second+quota.MaxUseAge+1, "us", StoreCurrent, old); a.Counted || c.Len() > 0 {
 		t.Errorf("have %+v and %d buckets", a, c.Len())
 	}
 }
@@ -135,7 +136,7 @@ func TestAFullTableForgetsTheBucketsThatAreNearlyFull(t *testing.T) {
 	reportKey(c, second, "us", greedy)
 	evicted := 0
 	for _, r := range floodReports(200_000) {
-		evicted += c.Count(second, "us", r).Forgotten
+		evicted += c.Count(second, "us", StoreCurrent, r).Forgotten
 		if c.Len() > maxKeys {
 			t.Fatalf("have %d buckets, want at most %d", c.Len(), maxKeys)
 		}
@@ -157,7 +158,7 @@ func BenchmarkCount(b *testing.B) {
 			for b.Loop() {
 				c = New(2 * keys)
 				for _, r := range reports {
-					c.Count(second, "us", r)
+					c.Count(second, "us", StoreCurrent, r)
 				}
 			}
 			slots := 0

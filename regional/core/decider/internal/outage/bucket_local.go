@@ -126,6 +126,9 @@ func (b Buckets) balance(a *bucket.Ask) bucket.Balance {
 		balance.Holding = bucket.OnNothing
 	}
 	b.outage.leaveRoom(a.Key, &balance)
+	if a.Standing.Whole {
+		return b.outage.Denials.lower(b.Now, a, &quota.Limit{Capacity: a.Standing.Capacity}, balance)
+	}
 	return balance
 }
 

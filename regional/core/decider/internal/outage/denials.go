@@ -10,10 +10,10 @@ import (
 	"github.com/quorate/quorate/regional/bucket"
 )
 
-// Denials remembers the levels of the buckets that the store has recently denied. Under on_store_failure: local_full,
-// in-memory buckets start full, so without it an outage would give a fresh burst to a client who is over the limit. It
-// can be stale, as after a refund through another agent, so only the fallback reads it. It is safe for concurrent use,
-// and the zero value is empty.
+// Denials remembers the levels of the buckets that the store has recently denied, and the debts of local-first keys
+// that the leader reports during an outage. Under on_store_failure: local_full, in-memory buckets start full, so
+// without it an outage would give a fresh burst to a client who is over the limit. It can be stale, as after a refund
+// through another agent, so only the fallback reads it. It is safe for concurrent use, and the zero value is empty.
 type Denials struct {
 	inUse atomic.Bool // so that requests pay no lock while nobody is denied
 

@@ -133,8 +133,44 @@ func (u *Use) refillTime() quota.Micros {
 // Receive processes the answer to the last report, and returns caps for the keys that other regions have used too, or
 // have refunded.
 func (r *Reporter) Receive(now time.Duration, a *quota.UseAnswer) (ceilings []Ceiling) {
-	sent := r.sent
-	sentKeys := r.sentKeys
+	sent, sentKeys := r.acknowledge(now, a)
+	ceilings = r.watches.receive(a, sentKeys)
+	for _, b := range a.Behind {
+		if b.Index >= len(sent) {
+			continue
+		}
+		u := &sent[b.Index]
+		ceilings = append(ceilings, ceilingOf(u.Key, u.Limit, b.Full))
+		r.watches.noteLowered(watch{
+			fingerprint: sentKeys[b.Index].Fingerprint, key: u.Key, limit: u.Limit,
+			taken: b.Full - sentKeys[b.Index].Full, fullAt: a.Now + b.Full + quota.MaxUseAge, loweredAt: now,
+		})
+	}
+	return ceilings
+}
+
+// ReceiveDebts is Receive for an agent that cannot reach its store. It returns only the caps below 0. Refunds are for
+// the store, so it leaves them to a later answer.
+func (r *Reporter) ReceiveDebts(now time.Duration, a *quota.UseAnswer) (debts []Ceiling) {
+	sent, sentKeys := r.acknowledge(now, a)
+	r.watches.receive(&quota.UseAnswer{Counted: a.Counted}, sentKeys)
+	for _, b := range a.Behind {
+		if b.Index >= len(sent) {
+			continue
+		}
+		u := &sent[b.Index]
+		if c := ceilingOf(u.Key, u.Limit, b.Full); c.Level < 0 {
+			debts = append(debts, c)
+		}
+	}
+	return debts
+}
+
+// acknowledge takes the leader's term and clock from an answer, and whether it has counted the last report. It returns
+// that report's usage.
+func (r *Reporter) acknowledge(now time.Duration, a *quota.UseAnswer) (sent []Use, sentKeys []quota.KeyUse) {
+	sent = r.sent
+	sentKeys = r.sentKeys
 	r.sent = nil
 	r.sentKeys = nil
 	if r.leader == nil || r.leader.Term != a.Term {
@@ -152,20 +188,7 @@ func (r *Reporter) Receive(now time.Duration, a *quota.UseAnswer) (ceilings []Ce
 	r.Counter.counted.Add(requests - lost)
 	r.Counter.uncounted.Add(lost)
 	r.excuseElection(now)
-
-	ceilings = r.watches.receive(a, sentKeys)
-	for _, b := range a.Behind {
-		if b.Index >= len(sent) {
-			continue
-		}
-		u := &sent[b.Index]
-		ceilings = append(ceilings, ceilingOf(u.Key, u.Limit, b.Full))
-		r.watches.noteLowered(watch{
-			fingerprint: sentKeys[b.Index].Fingerprint, key: u.Key, limit: u.Limit,
-			taken: b.Full - sentKeys[b.Index].Full, fullAt: a.Now + b.Full + quota.MaxUseAge, loweredAt: now,
-		})
-	}
-	return ceilings
+	return sent, sentKeys
 }
 
 // excuseElection takes what was lost since the last answer out of UncountedShare, if the leader is new. That loss is
