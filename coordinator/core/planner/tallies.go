@@ -208,6 +208,7 @@ func (t *Term) takeUsageWithoutStore(now quota.Micros, l *ledger.Ledger, r *regi
 // so only for some agents, or for a moment.
 func (t *Term) debitUsage(now quota.Micros, l *ledger.Ledger, r *region, usage []quota.Usage) {
 	for _, u := range usage {
+		t.logSlots(now, l, r, u)
 		if found := t.findTally(now, l, r, u.Key); found != nil {
 			found.Debit(now, spentOfHolding(u), quota.MicrosOf(u.Window))
 		}
@@ -233,6 +234,7 @@ func spentOfHolding(u quota.Usage) quota.Tokens {
 
 // debitPayment debits a region's tally with a remote charge that its store has paid for another region.
 func (t *Term) debitPayment(now quota.Micros, l *ledger.Ledger, r *region, id quota.ChargeID) {
+	t.tallies.UsedSlots.Add(now, tally.ID{Region: r.name, Key: id.Key}, id.Cost, 0)
 	if found := t.findTally(now, l, r, id.Key); found != nil {
 		found.Debit(now, id.Cost, 0)
 	}

@@ -31,3 +31,26 @@ func withheldSlots(now, clock quota.Micros, l *ledger.Ledger, a *ledger.Account,
 	}
 	return max(0, min(withheld, a.Level(clock)))
 }
+
+// logSlots adds a report to the log of a sliding window's used slots. It begins that log when the key gets busy.
+func (t *Term) logSlots(now quota.Micros, l *ledger.Ledger, r *region, u quota.Usage) {
+	id := tally.ID{Region: r.name, Key: u.Key}
+	var inUse quota.Tokens
+	if hasRequests(u) && u.Burst > 0 { // other reports repeat an old level, or have not seen the store
+		inUse = u.Burst - u.Level
+	}
+	if t.tallies.UsedSlots.Add(now, id, spentOfHolding(u), inUse) || inUse == 0 || !tally.IsBusy(u) {
+		return
+	}
+	limit := limitOf(l, u.Key)
+	if limit.Window == 0 {
+		return
+	}
+	if a := l.Account(u.Key); a != nil && u.Level <= 0 { // a lease that has shrunk can have more in use than its burst
+		inUse = max(inUse, a.Reserved(r.name).Burst)
+	}
+	if found := t.tallies.Find(id); found != nil { // the store may not be charged with these yet
+		inUse += found.Occupied(now)
+	}
+	t.tallies.UsedSlots.Begin(now, id, limit.Window, inUse)
+}

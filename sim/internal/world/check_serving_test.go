@@ -355,6 +355,25 @@ func TestARetryWaitsForItsLeaseAfterAnotherLimitHasDeniedTheRequest(t *testing.T
 	}
 }
 
+// They have half of their slots in use when the store fails, and need the other half before the window has passed.
+func TestSteadyCustomersOfAHalfUsedSlidingWindowAreServed(t *testing.T) {
+	const limit = "unit: minute, requests_per_unit: 120, quota: {algorithm: sliding_window_log}"
+	for _, regions := range []int{1, 3} {
+		for _, after := range []quota.Micros{50 * quota.Second, 128 * quota.Second} {
+			t.Run(fmt.Sprint(regions, " regions, after ", after.Duration()), func(t *testing.T) {
+				t.Parallel()
+				p := servingPlan(limit, regions, 4, 78*quota.Second)
+				p.Load = nil
+				p.Duration += after
+				for i := range p.Events {
+					p.Events[i].At += after
+				}
+				keeps(t, p, 1)
+			})
+		}
+	}
+}
+
 // The returning store is charged with all approvals at once, so for a window it has fewer than half of its slots free.
 // The second outage lasts a whole window, and begins at any time of the next three.
 func TestSteadyCustomersOfASlidingWindowAreServedInASecondOutage(t *testing.T) {

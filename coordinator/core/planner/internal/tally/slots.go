@@ -2,11 +2,12 @@ package tally
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// slotLog has the slots of a sliding window that were admitted without the region's store, which is where all others
-// are logged. With a window of 0, it logs nothing.
+// slotLog has slots of a sliding window that are in use. With a window of 0, it logs nothing.
 type slotLog struct {
 	window quota.Micros
-	uses   []slotUse // in the order of time
+	// parts bounds the memory of the log. In return, a slot may become free late by this fraction of the window.
+	parts quota.Micros
+	uses  []slotUse // in the order of time
 }
 
 // slotUse is a number of slots that become free together.
@@ -15,16 +16,13 @@ type slotUse struct {
 	tokens quota.Tokens
 }
 
-// usesPerWindow bounds the memory of a log. In return, a slot may become free late by this fraction of the window.
-const usesPerWindow = 64
-
 func (s *slotLog) add(now quota.Micros, tokens quota.Tokens) {
 	if s.window == 0 || tokens <= 0 {
 		return
 	}
 	s.expire(now)
 	if n := len(s.uses); n == 0 || s.uses[n-1].freeAt < now+s.window {
-		s.uses = append(s.uses, slotUse{freeAt: now + s.window + s.window/usesPerWindow})
+		s.uses = append(s.uses, slotUse{freeAt: now + s.window + s.window/s.parts})
 	}
 	last := &s.uses[len(s.uses)-1]
 	last.tokens = min(last.tokens+tokens, quota.MaxTokens)

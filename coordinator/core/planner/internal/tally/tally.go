@@ -34,8 +34,9 @@ const (
 	// tally would start from that level, and run out.
 	windowsAfterApproval = 2
 
-	// maxTallies bounds the memory.
+	// maxTallies bounds the memory, and so does slotParts for the slots of each.
 	maxTallies = 1 << 17
+	slotParts  = 64
 )
 
 // ID names the tally of one key in one region.
@@ -75,10 +76,13 @@ type Tally struct {
 	maxSaved quota.Tokens
 
 	// Some of a window's tokens were spent before the tally began. So in its first window, the bucket only sets the pace,
-	// and the tally gives no more than the rest.
+	// and the tally gives no more than the rest, or than the slots that have become free by the log used.
 	rest rest
+	// used is the key's log in UsedSlots, nil if it has none.
+	used *slotLog
 
-	// slots outlive the holding that they were approved from, which shrinks one window after its session has ended.
+	// slots are those of a sliding window that were admitted without the store. They outlive the holding that they were
+	// approved from, which shrinks one window after its session has ended.
 	slots slotLog
 	// returnedAt is when the region has last applied an assignment of a sliding window.
 	returnedAt quota.Micros
@@ -104,7 +108,7 @@ func newTally(now quota.Micros, h Holding) *Tally {
 	}
 	if h.IsSliding {
 		t.approvalLife = windowsAfterApproval * h.Window
-		t.slots.window = h.Window
+		t.slots = slotLog{window: h.Window, parts: slotParts}
 	}
 	return t
 }
@@ -153,12 +157,25 @@ func (t *Tally) Level(now quota.Micros) quota.Tokens {
 	t.refill(now)
 	level := t.level
 	if now < t.rest.until {
-		level = min(level, t.rest.tokens)
+		level = min(level, t.restOfFirstWindow(now))
 	}
 	if inUse := t.slots.inUse(now); inUse > 0 {
-		level = min(level, t.rest.held+t.capacity.Burst-inUse)
+		level = min(level, t.slotsBeside(inUse))
 	}
 	return max(0, level)
+}
+
+// restOfFirstWindow returns what the tally may give of a window that was partly spent before it began.
+func (t *Tally) restOfFirstWindow(now quota.Micros) quota.Tokens {
+	if t.used == nil {
+		return t.rest.tokens
+	}
+	return max(t.rest.tokens, t.slotsBeside(t.used.inUse(now)))
+}
+
+// slotsBeside returns how many slots of a sliding window the tally may give while so many are in use.
+func (t *Tally) slotsBeside(inUse quota.Tokens) quota.Tokens {
+	return t.rest.held + t.capacity.Burst - inUse
 }
 
 // Occupy takes tokens that the region's agents have admitted from memory within the last span. Only a sliding window
@@ -182,6 +199,9 @@ func (t *Tally) Approve(now quota.Micros, cost quota.Tokens) bool {
 	t.level -= cost
 	t.rest.add(-cost)
 	t.slots.add(now, cost)
+	if t.used != nil {
+		t.used.add(now, cost)
+	}
 	t.keepUntil = max(t.keepUntil, now+t.approvalLife)
 	return true
 }
@@ -240,13 +260,20 @@ func (t *Tally) isFull(now quota.Micros) bool {
 // Table has the tallies of one term that are in use or in debt. The zero value is empty.
 type Table struct {
 	LowLevels LowLevels
+	UsedSlots UsedSlots
 
 	byID   map[ID]*Tally
 	tidyAt quota.Micros
 }
 
 // Find returns a tally, or nil if there is none.
-func (all *Table) Find(id ID) *Tally { return all.byID[id] }
+func (all *Table) Find(id ID) *Tally {
+	t := all.byID[id]
+	if t != nil {
+		t.used = all.UsedSlots.byID[id]
+	}
+	return t
+}
 
 // IsCrowded reports whether the table is half full. The other half should be left to keys that have charges.
 func (all *Table) IsCrowded() bool { return len(all.byID) >= maxTallies/2 }
@@ -265,6 +292,7 @@ func (all *Table) Open(now quota.Micros, id ID, h Holding, cost quota.Tokens) *T
 		t = newTally(now, h)
 		all.byID[id] = t
 	}
+	t.used = all.UsedSlots.byID[id]
 	t.largest = max(t.largest, cost)
 	t.Follow(now, h)
 	t.keepUntil = max(t.keepUntil, now+idleLife)
@@ -282,6 +310,7 @@ func (all *Table) Tidy(now quota.Micros, isInUse func(quota.Key) bool) {
 	}
 	all.tidyAt = now + idleLife
 	all.LowLevels.forgetOld(now)
+	all.UsedSlots.forgetFree(now)
 	maps.DeleteFunc(all.byID, func(id ID, t *Tally) bool {
 		return now >= t.keepUntil && (t.isFull(now) || t.capacity.Rate.Tokens <= 0 && !isInUse(id.Key))
 	})

@@ -346,8 +346,36 @@ func TestApprovalsKeepTheirSlotsWhenTheHoldingShrinks(t *testing.T) {
 	if have := drain(found, now+window); have != 0 {
 		t.Errorf("have %d more approvals within the window", have)
 	}
-	if have := drain(found, now+window+window/usesPerWindow); have != 2 {
+	if have := drain(found, now+window+window/slotParts); have != 2 {
 		t.Errorf("have %d approvals after the window, want the burst of 2", have)
+	}
+}
+
+// A region has used 60 of 64 slots when its tally begins. It approves all that it can for 35 seconds.
+func TestSlotsFromBeforeAnOutageReturnAsTheyExpire(t *testing.T) {
+	const window = 64 * second
+	c := quota.Capacity{Rate: quota.Rate{Tokens: 64 * token, Per: window}, Burst: 64 * token}
+	holding := Holding{Capacity: c, Left: 4 * token, Window: window, IsSliding: true}
+	for reason, tt := range map[string]struct {
+		usedAt      func(hit quota.Micros) quota.Micros
+		least, most int
+	}{
+		// 4 are left, the tally's burst is 2, and 32 expire, of which the log may free the last 4 late.
+		"evenly":                 {func(hit quota.Micros) quota.Micros { return (4 + hit) * second }, 34, 38},
+		"all at the last moment": {func(quota.Micros) quota.Micros { return window }, 6, 6},
+	} {
+		var all Table
+		all.UsedSlots.Begin(0, ann, window, 0)
+		for hit := range quota.Micros(60) {
+			all.UsedSlots.Add(tt.usedAt(hit), ann, token, 0)
+		}
+		approved := 0
+		for now := window; now <= window+35*second; now += second {
+			approved += drain(all.Open(now, ann, holding, token), now)
+		}
+		if approved < tt.least || approved > tt.most {
+			t.Errorf("%s: have %d approvals, want %d to %d", reason, approved, tt.least, tt.most)
+		}
 	}
 }
 
