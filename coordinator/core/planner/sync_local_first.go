@@ -63,7 +63,8 @@ func (t *Term) countUse(now quota.Micros, r *region, req quota.SyncRequest) {
 	if r.uses == nil {
 		r.uses = map[string]countedUse{}
 	}
-	r.uses[req.Agent] = countedUse{seq: req.Seq, at: now, answer: t.localFirst.buckets.Count(now, r.name, store, req.Use)}
+	answer := t.localFirst.buckets.Count(now, r.name, store, req.Use)
+	r.uses[req.Agent] = countedUse{seq: req.Seq, at: now, answer: answer}
 }
 
 // answerUse returns the response to a sync's usage report, including the parameters for the next report.

@@ -76,7 +76,7 @@ type Tally struct {
 	maxSaved quota.Tokens
 
 	// Some of a window's tokens were spent before the tally began. So in its first window, the bucket only sets the pace,
-	// and the tally gives no more than the rest, or than the slots that have become free by the log used.
+	// and the tally gives no more than the rest, unless the log in used shows that more slots are free by now.
 	rest rest
 	// used is the key's log in UsedSlots, nil if it has none.
 	used *slotLog
