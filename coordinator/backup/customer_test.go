@@ -21,7 +21,7 @@ func withCustomers() *Backup {
 		Format: Format, Cluster: "c", Config: 1, Version: quota.CustomerVersion, BookedAt: 30,
 		Windows: []budget.Window{{Calendar: "1 month UTC @0/16", Window: rules.Window{Start: 20, End: 40}}}, Absences: []budget.Absence{{At: 20, Region: "us"}},
 		Accounts: []Account{{Key: "api|user=a\tb", Used: 7, At: 25, Customer: &budget.Customer{
-			Record: record, Balance: 1, Paid: 2, Waived: -3, Told: 80, ToldOf: 6,
+			Record: record, Balance: 1, Paid: 2, Waived: -3, NotifiedPercent: 80, NotifiedLimit: 6,
 			Closed: []budget.Period{{Window: rules.Window{Start: 10, End: 20}, Limit: 3, Charged: -4, Paid: 5}},
 		}}},
 	}

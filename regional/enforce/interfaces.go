@@ -64,7 +64,7 @@ type Store interface {
 	// The verdicts are in the order of the asks, also when it was not admitted.
 	// The store must not keep t.Asks when it returns without an error.
 	//
-	// Only a store that is given with Config.Clerk gets t.Budgets. It decides them in the same step. If it has sent
+	// Only a store that is given with Config.Reporter gets t.Budgets. It decides them in the same step. If it has sent
 	// them and returns an error, it says so in TakeResult.Strays. An answer that comes when ctx has ended is such an
 	// error, too: the caller does not hear that the request was admitted.
 	Take(ctx context.Context, t Take) (TakeResult, error)

@@ -136,7 +136,7 @@ func killDuringARound(t *testing.T, s *Store, server *redistest.Server) {
 	a := spend("ann", 7)
 	a.Limit = 100
 	a.Fallback = usage.Fallback{LocalFirst: true, Standing: 100}
-	if o := reporter.Alone(0, []usage.Check{a}, true)[0]; !o.Fits {
+	if o := reporter.TakeInMemory(0, []usage.Check{a}, true)[0]; !o.Fits {
 		t.Fatalf("the fallback denies: %+v", o)
 	}
 	_ = reporter.End(t.Context(), 0, &round, nil)

@@ -206,7 +206,7 @@ func (p *plainCall) planBudget(a *usage.Check, nextKind byte) {
 	p.plan = p.plan.long(usage.ClassID(a.Class))
 	p.plan = append(p.plan, byte(flag(!a.LocalFirst)))
 	p.plan = p.plan.doubles(exact(a.Cost), exact(a.Need), exact(a.Limit), exact(a.Chosen), exactPlan(a.Plan))
-	p.plan = p.plan.doubles(exact(a.Made), exact(a.Expires), exact(a.Aside), exact(a.Fallback.WindowEnd-a.Made))
+	p.plan = p.plan.doubles(exact(a.Made), exact(a.Expires), exact(a.Unflushed), exact(a.Fallback.WindowEnd-a.Made))
 	p.plan = append(p.plan, nextKind)
 
 	const twoLongs = 8

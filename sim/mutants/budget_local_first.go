@@ -64,8 +64,8 @@ var localBudgetMutants = []Mutant{{
 	Breaks: "The first agent back at its store spends the other agents' parts of a strict budget again.",
 	Edits: []Edit{{
 		File: "regional/core/allowance/reporter_recovery.go",
-		Old:  "own := usage.Add(a.Aside, ce.recovery.lately(now))",
-		New:  "own := a.Aside",
+		Old:  "own := usage.Add(a.Unflushed, ce.recovery.lately(now))",
+		New:  "own := a.Unflushed",
 	}},
 	Test: Test{"coordinator/core/budget", "TestMemoryAndTheStoreSpendAStrictBudgetOnce"},
 }, {

@@ -22,9 +22,9 @@ type Customer struct {
 	// Waived is usage of the current fixed window that is invoiced but does not count against the limit: what a reset has
 	// cleared, less refunds beyond the usage. Only older cluster versions raise it; newer ones have Period.Charged.
 	Waived quota.Tokens `json:"waived,omitempty"`
-	// Told is the highest threshold that was notified, in percent of the limit ToldOf.
-	Told   uint32       `json:"told,omitempty"`
-	ToldOf quota.Tokens `json:"told_of,omitempty"`
+	// NotifiedPercent is the highest threshold that was notified, in percent of the limit NotifiedLimit.
+	NotifiedPercent uint32       `json:"told,omitempty"`
+	NotifiedLimit   quota.Tokens `json:"told_of,omitempty"`
 	// Closed are the retained periods, the oldest first (account_retention.go).
 	Closed []Period `json:"closed,omitempty"`
 
@@ -189,8 +189,8 @@ func (c *Customer) keep(closed []Period) {
 
 // forgetEvents lets the events of a period happen again in the next one.
 func (c *Customer) forgetEvents() {
-	c.Told = 0
-	c.ToldOf = 0
+	c.NotifiedPercent = 0
+	c.NotifiedLimit = 0
 	c.Round = 0
 	c.Refused = 0
 }
@@ -198,7 +198,8 @@ func (c *Customer) forgetEvents() {
 // digest mixes the customer into the state hash h. Of a record's lists it needs only the lengths, since the version
 // covers the rest.
 func (c *Customer) digest(h uint64) uint64 {
-	h = digest("", int64(h), int64(c.Balance), int64(c.Paid), int64(c.Waived), int64(c.Told), int64(c.ToldOf))
+	h = digest("", int64(h), int64(c.Balance), int64(c.Paid), int64(c.Waived),
+		int64(c.NotifiedPercent), int64(c.NotifiedLimit))
 	if r := c.Record; r != nil {
 		h = digest("record", int64(h), int64(r.Version), int64(r.Limit), int64(r.Anchor), int64(r.Funded),
 			int64(len(r.Edits)), int64(len(r.TopUps)))
@@ -245,7 +246,7 @@ func (c *Customer) invalid() bool {
 	if slices.ContainsFunc(slices.Concat(c.Waiting, c.Missing, c.Payments), Pending.invalid) {
 		return true
 	}
-	if isNoSum(0, c.Paid, c.ToldOf, c.Unplaced, c.Doubtful) || isNoSum(-maxSum, c.Balance) ||
+	if isNoSum(0, c.Paid, c.NotifiedLimit, c.Unplaced, c.Doubtful) || isNoSum(-maxSum, c.Balance) ||
 		usage.IsOutside(-quota.MaxTokens, c.Waived) {
 		return true
 	}

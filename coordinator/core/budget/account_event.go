@@ -101,40 +101,40 @@ func (a *account) checkThresholds(t *accountContext) (events []Event) {
 	p, used := a.gauge(t)
 	used = t.version.withoutEstimates(t, a, used)
 	c := a.customerOrZero()
-	halved := !a.limit.InFixedWindows() && used < p.Limit/200*quota.Tokens(c.Told)
-	rearms := p.Limit != c.ToldOf || halved
+	halved := !a.limit.InFixedWindows() && used < p.Limit/200*quota.Tokens(c.NotifiedPercent)
+	rearms := p.Limit != c.NotifiedLimit || halved
 	var reached uint32
 	for _, percent := range a.limit.NotifyAt() {
 		if p.Limit == 0 || used < p.Limit/100*quota.Tokens(percent) {
 			break
 		}
 		reached = percent
-		if percent > c.Told {
+		if percent > c.NotifiedPercent {
 			e := Event{Percent: percent, Balance: c.Balance, Occasion: a.thresholdDedupKey(t, p, percent)}
 			e.Period = t.version.withLimitName(a, p)
 			events = append(events, a.withUnit(t, e))
 		}
 	}
-	if reached > c.Told || rearms && c.Told > 0 {
+	if reached > c.NotifiedPercent || rearms && c.NotifiedPercent > 0 {
 		a.ensureCustomer().setNotified(reached)
-		a.ensureCustomer().ToldOf = p.Limit
+		a.ensureCustomer().NotifiedLimit = p.Limit
 	}
 	return events
 }
 
 // setNotified sets the highest notified threshold. Lowering it re-arms the higher ones, with new deduplication keys.
 func (c *Customer) setNotified(percent uint32) {
-	if percent < c.Told {
+	if percent < c.NotifiedPercent {
 		c.Round++
 	}
-	c.Told = percent
+	c.NotifiedPercent = percent
 }
 
 // hasNotified reports whether a threshold was notified in the running period. Such an account must be kept even if
 // refunds or a reset take its usage to 0, because a new one would repeat the event.
 func (a *account) hasNotified() bool {
 	c := a.customerOrZero()
-	return a.period.End != 0 && !a.isPrepaid() && (c.Told > 0 || c.Round > 0)
+	return a.period.End != 0 && !a.isPrepaid() && (c.NotifiedPercent > 0 || c.Round > 0)
 }
 
 // followsThresholds reports whether an otherwise unused account has notification state to carry to a new key, or to

@@ -94,7 +94,7 @@ func (a Account) hasWideSums() bool {
 }
 
 func (c *Customer) appendSums(sums []quota.Tokens) []quota.Tokens {
-	sums = append(sums, c.Balance, c.Paid, c.ToldOf, c.Unplaced, c.Doubtful)
+	sums = append(sums, c.Balance, c.Paid, c.NotifiedLimit, c.Unplaced, c.Doubtful)
 	if c.Record != nil {
 		sums = append(sums, c.Record.Funded)
 	}

@@ -165,7 +165,7 @@ func TestBillionsInMemoryReachTheBooks(t *testing.T) {
 		a := w.check(0, user("ann"))
 		a.Cost = 5 * billion
 		for range 2000 { // more than one flush can take
-			eu.reporter.Alone(w.now, []usage.Check{a}, true)
+			eu.reporter.TakeInMemory(w.now, []usage.Check{a}, true)
 		}
 		end(eu)
 		w.pass(6 * quota.Second)

@@ -104,11 +104,11 @@ func (b *Books) mayPredate(from origin, start quota.Micros) bool {
 	})
 }
 
-// withStragglers books batches that still have entries without timestamps after the upgrade to version 7, because their
-// region learned of it late.
-type withStragglers struct{ newestVersion }
+// withUndatedEntries books batches that still have entries without timestamps after the upgrade to version 7, because
+// their region learned of it late.
+type withUndatedEntries struct{ newestVersion }
 
-func (withStragglers) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
+func (withUndatedEntries) chargeAll(b *Books, _ *region, bk *Booking) []quota.Key {
 	if slices.ContainsFunc(bk.Entries, b.namesAnotherPlan) {
 		for _, e := range bk.Entries {
 			if !usage.IsPseudoKey(e.Key) {

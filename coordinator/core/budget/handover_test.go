@@ -29,7 +29,7 @@ func outageOfEU(t *testing.T) (*world, *site) {
 	w.pass(quota.Second)
 	eu := w.site("eu")
 	eu.storeDown = true
-	if o, _ := eu.await(w.check(50, user("ann")), quota.Second); !o.Fits || !o.Alone {
+	if o, _ := eu.await(w.check(50, user("ann")), quota.Second); !o.Fits || !o.FromMemory {
 		t.Fatalf("have %+v", o)
 	}
 	w.pass(quota.Second)

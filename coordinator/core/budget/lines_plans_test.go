@@ -28,7 +28,7 @@ func (w *world) askUnder(plan string, cost int) usage.Check {
 func TestADowngradeChargesNoEarlierUsageToTheBalance(t *testing.T) {
 	inMemory := func(s *site, a usage.Check) allowance.Outcome {
 		a.Need = 0
-		return s.reporter.Alone(s.w.now, []usage.Check{a}, true)[0]
+		return s.reporter.TakeInMemory(s.w.now, []usage.Check{a}, true)[0]
 	}
 	loseData := func(s *site) { s.lines = new(allowance.Lines) }
 	for name, path := range map[string]struct {

@@ -381,8 +381,8 @@ func TestTheBooksKeepADeferredSettlementUntilAnAgentHasMadeIt(t *testing.T) {
 	eu.storeDown = true
 	eu.reporter.Defer(left)
 	w.pass(5 * quota.Second)
-	if eu.reporter.Unkept() != 0 || w.books.DeferredSettlements() != 2 || len(offers) > 0 {
-		t.Fatalf("without the store, %d are not kept and %v offered", eu.reporter.Unkept(), offers)
+	if eu.reporter.Unacknowledged() != 0 || w.books.DeferredSettlements() != 2 || len(offers) > 0 {
+		t.Fatalf("without the store, %d are not kept and %v offered", eu.reporter.Unacknowledged(), offers)
 	}
 
 	restored, err := Restore(w.books.Snapshot(), w.cfg)

@@ -18,13 +18,13 @@ func TestSettlementsWaitWhileTheBooksAreFull(t *testing.T) {
 	eu.storeDown = true
 	eu.reporter.Defer([]usage.Deferred{{ID: 1, Body: []byte("one")}})
 	w.pass(allowance.ResendDeferredAfter - quota.Second)
-	if sent != 1 || eu.reporter.Unkept() != 1 {
-		t.Fatalf("it was sent %d times, and the agent has %d", sent, eu.reporter.Unkept())
+	if sent != 1 || eu.reporter.Unacknowledged() != 1 {
+		t.Fatalf("it was sent %d times, and the agent has %d", sent, eu.reporter.Unacknowledged())
 	}
 	kept.bytes = 0
 	w.pass(4 * quota.Second)
-	if w.books.DeferredSettlements() != 1 || eu.reporter.Unkept() != 0 {
-		t.Errorf("the books have %d, and the agent %d", w.books.DeferredSettlements(), eu.reporter.Unkept())
+	if w.books.DeferredSettlements() != 1 || eu.reporter.Unacknowledged() != 0 {
+		t.Errorf("the books have %d, and the agent %d", w.books.DeferredSettlements(), eu.reporter.Unacknowledged())
 	}
 }
 
@@ -57,7 +57,8 @@ func TestTheCopyOfAFinishedSettlementIsNotSent(t *testing.T) {
 	eu.reporter.Finished(1)
 	eu.cut = false
 	w.pass(allowance.ResendDeferredAfter + 5*quota.Second)
-	if w.books.DeferredSettlements() != 1 || eu.reporter.Unkept() != 0 {
-		t.Errorf("the books have %d, and the agent %d; want 1 and 0", w.books.DeferredSettlements(), eu.reporter.Unkept())
+	if w.books.DeferredSettlements() != 1 || eu.reporter.Unacknowledged() != 0 {
+		t.Errorf("the books have %d, and the agent %d; want 1 and 0",
+			w.books.DeferredSettlements(), eu.reporter.Unacknowledged())
 	}
 }

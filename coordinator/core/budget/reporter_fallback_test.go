@@ -20,7 +20,7 @@ func (w *world) planAsk(cost int, name string) usage.Check {
 // wantHeadroom checks what the agent would admit from memory.
 func (s *site) wantHeadroom(what string, a usage.Check, want int) {
 	s.w.t.Helper()
-	if o := s.reporter.Alone(s.w.now, []usage.Check{a}, false)[0]; max(0, o.Room) != tokens(want) {
+	if o := s.reporter.TakeInMemory(s.w.now, []usage.Check{a}, false)[0]; max(0, o.Room) != tokens(want) {
 		s.w.t.Errorf("%s: want headroom for %d, have %+v", what, want, o)
 	}
 }
@@ -130,7 +130,7 @@ func TestTheLeaderOverridesWhatAnAgentRemembers(t *testing.T) {
 
 func TestAnInquiryThatARoundHasOvertakenRenewsNothing(t *testing.T) {
 	w, eu, _ := newLocalWorld(t, limit(100, "month", withAllowances))
-	eu.reporter.Alone(w.now, []usage.Check{w.planAsk(10, "ann")}, true)
+	eu.reporter.TakeInMemory(w.now, []usage.Check{w.planAsk(10, "ann")}, true)
 	arrive := eu.inquire()
 	w.pass(2 * quota.Second)
 	arrive()

@@ -30,7 +30,7 @@ func stopAfterACallAtTheLimit(t *testing.T, cluster quota.ClusterVersion) {
 			a := w.check(1000, user("ann"))
 			a.Limit = tokens(1000)
 			eu.storeDown = true
-			eu.reporter.Alone(w.now, []usage.Check{a}, false)
+			eu.reporter.TakeInMemory(w.now, []usage.Check{a}, false)
 			run := eu.abandon(a)
 			w.pass(quota.Second)
 			eu.restartAgent()
@@ -62,7 +62,7 @@ func TestAStopRefundsACallThatHasSpentARaise(t *testing.T) {
 
 	eu.reporter = stopping
 	eu.storeDown = true
-	eu.reporter.Alone(w.now, []usage.Check{a}, false)
+	eu.reporter.TakeInMemory(w.now, []usage.Check{a}, false)
 	w.pass(quota.Second)
 	eu.restartAgent()
 	w.wantBilled(1000)

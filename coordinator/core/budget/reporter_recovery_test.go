@@ -40,7 +40,7 @@ func (s *site) admits(a usage.Check) bool {
 			return o.Fits
 		}
 	}
-	return s.reporter.Alone(s.w.now, []usage.Check{a}, true)[0].Fits
+	return s.reporter.TakeInMemory(s.w.now, []usage.Check{a}, true)[0].Fits
 }
 
 // drain repeats a check at each agent until it is denied, and returns how much is admitted.

@@ -112,7 +112,7 @@ func (b *Books) chooseBehaviour() {
 // their upgrade.
 func (b *Books) behaviourFor(bk *Booking) behaviour {
 	if b.cfg.Cluster >= quota.EnforcementVersion && bk.predatesUpgrade() {
-		return withStragglers{}
+		return withUndatedEntries{}
 	}
 	return b.behaviour
 }

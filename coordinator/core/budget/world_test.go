@@ -346,7 +346,7 @@ func tokens(n int) quota.Tokens { return quota.Tokens(n) * quota.Token }
 func (s *site) take(a usage.Check) allowance.Outcome {
 	all, ok := s.reporter.Take(context.Background(), s.w.now, []usage.Check{a})
 	if !ok {
-		all = s.reporter.Alone(s.w.now, []usage.Check{a}, true)
+		all = s.reporter.TakeInMemory(s.w.now, []usage.Check{a}, true)
 	}
 	return all[0]
 }

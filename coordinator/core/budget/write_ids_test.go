@@ -191,7 +191,7 @@ func TestALargeOutageIsFlushedInParts(t *testing.T) {
 	for i := 0; len(keys) < 2*allowance.FlushSlots+1; i++ {
 		if a := w.check(1, user(fmt.Sprint(i))); usage.ShardOf(a.Key) == 0 {
 			a.Need = 0
-			eu.reporter.Alone(w.now, []usage.Check{a}, true)
+			eu.reporter.TakeInMemory(w.now, []usage.Check{a}, true)
 			keys = append(keys, a.Key)
 		}
 	}
@@ -219,7 +219,7 @@ func TestCopiesStayBoundedInAPartition(t *testing.T) {
 		t.Errorf("of %d writes, %d have a copy and %d are counted without", 2*allowance.MaxCopiesPerLine, held, unprotected)
 	}
 	refund.Cost = tokens(-7)
-	eu.reporter.Alone(w.now, []usage.Check{refund}, true)
+	eu.reporter.TakeInMemory(w.now, []usage.Check{refund}, true)
 	w.pass(quota.Second)
 	if owed, _ := eu.reporter.Owed(); len(owed) > 0 {
 		t.Errorf("%v stays in memory", owed)

@@ -54,7 +54,8 @@ func fromCustomer(c *budget.Customer) *ledgerv1.Customer {
 		return nil
 	}
 	m := &ledgerv1.Customer{
-		Balance: int64(c.Balance), Paid: int64(c.Paid), Waived: int64(c.Waived), Told: c.Told, ToldOf: int64(c.ToldOf), Closed: each(c.Closed, fromPeriod),
+		Balance: int64(c.Balance), Paid: int64(c.Paid), Waived: int64(c.Waived),
+		Told: c.NotifiedPercent, ToldOf: int64(c.NotifiedLimit), Closed: each(c.Closed, fromPeriod),
 		Corrections: each(c.Corrections, fromCorrection), FormerTopUps: each(c.Former, fromTopUp),
 		Funding: c.Funding, Round: c.Round, Refused: c.Refused,
 		Waiting: each(c.Waiting, fromPending), Unplaced: int64(c.Unplaced), Missing: each(c.Missing, fromPending),
@@ -76,7 +77,7 @@ func toCustomer(m *ledgerv1.Customer) *budget.Customer {
 	}
 	c := &budget.Customer{
 		Balance: quota.Tokens(m.GetBalance()), Paid: quota.Tokens(m.GetPaid()), Waived: quota.Tokens(m.GetWaived()),
-		Told: m.GetTold(), ToldOf: quota.Tokens(m.GetToldOf()), Closed: each(m.GetClosed(), toPeriod),
+		NotifiedPercent: m.GetTold(), NotifiedLimit: quota.Tokens(m.GetToldOf()), Closed: each(m.GetClosed(), toPeriod),
 		Corrections: each(m.GetCorrections(), toCorrection), Former: each(m.GetFormerTopUps(), toTopUp),
 		Funding: m.GetFunding(), Round: m.GetRound(), Refused: m.GetRefused(),
 		Waiting: each(m.GetWaiting(), toPending), Unplaced: quota.Tokens(m.GetUnplaced()),

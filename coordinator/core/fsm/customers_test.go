@@ -23,7 +23,8 @@ func customerCommand() budget.Command {
 	return budget.Command{
 		Now: 30, Absences: []budget.Absence{{At: 20, Region: "us"}}, Forget: []quota.Key{"f"}, Delivered: 9,
 		Accounts: []budget.Account{{Key: customer, At: 25, Customer: &budget.Customer{
-			Record: record, Balance: -1, Paid: 2, Waived: -3, Told: 80, ToldOf: 6, Closed: []budget.Period{wholePeriod},
+			Record: record, Balance: -1, Paid: 2, Waived: -3, NotifiedPercent: 80, NotifiedLimit: 6,
+			Closed: []budget.Period{wholePeriod},
 		}}},
 		Amendment: &budget.Amendment{At: 29, Who: "ops", Reason: "a sale", Changes: []budget.Change{
 			{Key: "a", Version: new(uint64(0)), Limit: new(usage.None), Anchor: new(rules.Date(0))}, {Key: "b", ID: "x", TopUp: 5}, {Key: "c", Remove: true},

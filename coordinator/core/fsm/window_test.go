@@ -9,8 +9,7 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// What a sliding window still blocks is in a snapshot, also where no rule counts its
-// key any more.
+// A snapshot keeps the slots that a sliding window has in use, even after the window's rule is removed.
 func TestASlidingWindowSurvivesASnapshot(t *testing.T) {
 	const key = quota.Key("api|user=ada##log+60")
 	rule := func(algorithm string) ledger.Op {

@@ -16,15 +16,16 @@ import (
 // shrunk, say from 90 to 30 of a limit of 100. The pool's burst is 70 now, but the key may have spent 90 a moment ago,
 // so the pool may start with only 10.
 //
-// So the ledger keeps a template account for each limit, which stands for all its unseen keys. A new account starts as
-// a copy of it, which the code calls a guess. No region ever has a lease of the template. Otherwise it is like any
-// other account: when shares shrink, its pool gets their capacity without tokens, and then refills.
+// So the ledger keeps a template account for each limit, which stands for all its unseen keys. The templates are in
+// accountTable.unseen. A new account starts as a copy of its template, which the code calls a guess. No region ever has
+// a lease of the template. Otherwise it is like any other account: when shares shrink, its pool gets their capacity
+// without tokens, and then refills.
 //
 // A key with a per-key limit has a template of its own, which starts as a copy of its rule's. When that limit is
 // removed, the template follows the key back to the rule, until it is full. The template of a new rule starts as a copy
 // too, if another rule has counted its keys.
 
-// openByGuess returns a new account for a key that a rule counts. It changes nothing.
+// openByGuess returns a new account for a key, with the pool level of its template. It does not store the account.
 func (t *accountTable) openByGuess(k quota.Key, s *split, now moment) *Account {
 	a := newAccount(k, s, "", now.clock)
 	if u := t.orRemoved(t.unseenLike(a), k, now.clock); u != nil {
@@ -38,7 +39,8 @@ func (t *accountTable) openByGuess(k quota.Key, s *split, now moment) *Account {
 	return a
 }
 
-// hasGuessedOverflow reports whether an account has at least the overflow that a new one would get.
+// hasGuessedOverflow reports whether an account has at least the overflow of its template. Otherwise it must not be
+// dropped, because reopening it from the template would create tokens.
 func (t *accountTable) hasGuessedOverflow(a *Account, now moment) bool {
 	u := t.unseenLike(a)
 	if a.isForReset() {
@@ -65,7 +67,8 @@ func (t *accountTable) noteUnseenWindow(a *Account) {
 	}
 }
 
-// unseenLike returns the account of the unseen keys that a key belongs to, nil if there is none.
+// unseenLike returns the most specific template for an account's key: that of its reset, of its per-key limit, or of
+// its rule. It returns nil if there is none.
 func (t *accountTable) unseenLike(a *Account) *Account {
 	if u := t.unseen[a.split.resetID(a.Key)]; u != nil {
 		return u
@@ -73,7 +76,7 @@ func (t *accountTable) unseenLike(a *Account) *Account {
 	return t.unseenOfKey(a)
 }
 
-// unseenOfKey is unseenLike for the name that a key has without a reset.
+// unseenOfKey is unseenLike, but ignores the template of a reset.
 func (t *accountTable) unseenOfKey(a *Account) *Account {
 	if u := t.unseen[a.split.idOf(single(rules.EntriesOf(a.Key)))]; u != nil {
 		return u
@@ -81,8 +84,8 @@ func (t *accountTable) unseenOfKey(a *Account) *Account {
 	return t.unseen[a.split.limitID()]
 }
 
-// resplitUnseen is resplit for the accounts of unseen keys. It also opens those of new limits, and drops those of old
-// ones.
+// resplitUnseen applies a change of the rules or shares to all templates, as resplit does to accounts. It also creates
+// the templates of new limits, and drops those of removed limits once they have refilled.
 func (t *accountTable) resplitUnseen(now moment, used bool) {
 	t.dropRefilled(now)
 	if !used {
@@ -118,7 +121,7 @@ func (t *accountTable) resplitUnseen(now moment, used bool) {
 	t.indexRemoved(removed)
 }
 
-// isObsolete reports whether no region counts by the limit for which an account of unseen keys stands.
+// isObsolete reports whether all regions have stopped using the limit of a template.
 func (t *accountTable) isObsolete(u *Account) bool {
 	if u.isForReset() {
 		return !u.hasCurrentName()
@@ -129,7 +132,7 @@ func (t *accountTable) isObsolete(u *Account) bool {
 	return u.unseen != u.split.limitID() && !t.hadOwn(u.Key) && !u.hasRuleInUse()
 }
 
-// keepAllUnseen makes sure that each limit has an account for its unseen keys.
+// keepAllUnseen creates the missing templates, for the limits of rules and for per-key limits.
 func (t *accountTable) keepAllUnseen(clock quota.Micros) {
 	var sets []*rules.Set
 	for _, c := range t.splits.roster.configs {
@@ -150,7 +153,7 @@ func (t *accountTable) keepAllUnseen(clock quota.Micros) {
 	}
 }
 
-// keepUnseen makes sure that a limit has an account for its unseen keys. k is one of them.
+// keepUnseen creates the template of a limit, or updates its sample key. k is any key that the limit counts.
 func (t *accountTable) keepUnseen(k quota.Key, clock quota.Micros) {
 	s := t.splits.of(k)
 	id := s.limitID()
@@ -158,7 +161,7 @@ func (t *accountTable) keepUnseen(k quota.Key, clock quota.Micros) {
 	switch {
 	case id == "":
 		return
-	case u == nil || rules.ResetOf(k) > rules.ResetOf(u.Key): // a reset forgives also what regions may have spent
+	case u == nil || rules.ResetOf(k) > rules.ResetOf(u.Key): // after a reset, the template starts full
 		if u != nil {
 			t.uncount(u)
 		}
@@ -184,8 +187,8 @@ func (t *accountTable) keepUnseen(k quota.Key, clock quota.Micros) {
 	t.count(u)
 }
 
-// unseenBefore returns the account that stood for the keys of a new limit until now, nil if there is none. counted says
-// that an older rule counts them.
+// unseenBefore returns the template that the keys of a new limit had until now, or nil. counted says that an earlier
+// rule has counted these keys, so that they may have spent tokens.
 func (t *accountTable) unseenBefore(s *split) (was *Account, counted bool) {
 	if was = t.unseen[s.idOf(s.Rule)]; s.Only != "" && was != nil {
 		return was, true
@@ -198,7 +201,7 @@ func (t *accountTable) unseenBefore(s *split) (was *Account, counted bool) {
 	return nil, false
 }
 
-// hadOwn reports whether some region may still use a limit of its own for a key.
+// hadOwn reports whether some region may still use a per-key limit for k.
 func (t *accountTable) hadOwn(k quota.Key) bool {
 	_, all := t.splits.branch(k, nil)
 	return slices.ContainsFunc(all, func(e counted) bool { return e.rule != nil && e.rule.Only != "" })

@@ -7,14 +7,15 @@ import (
 	"github.com/quorate/quorate/coordinator/rules"
 )
 
-// A generation is an epoch number in the keys of a rate limit. From quota.EnforcementVersion on, a limit that is
-// removed and added again gets a new generation, and so new keys. Regions treat it as a new limit with full buckets, so
-// the ledger must not mix its shares with the old leases. The old accounts stay orphans (no rule counts them) until
-// their leases are returned.
+// A generation is an epoch number in the keys of a rate limit. It keeps the counters of two limits with the same name
+// apart. If a limit is removed and added again, its keys get a higher generation than before, and start with full
+// buckets. Leases of the old keys then cannot count against the new limit. Their accounts stay as orphans, which no
+// rule counts, until the regions have returned the leases. Generations exist from quota.EnforcementVersion on.
 
 func (l *Ledger) hasGenerations() bool { return hasGenerations(l.Version()) }
 
-// generations returns the generations of the rules that the operation sets.
+// generations returns the generations for the operation's rules: those of the backup if it restores one, or else new
+// ones for the limits that it adds.
 func (op SetRules) generations(l *Ledger, set *rules.Set) (quota.Generations, error) {
 	switch {
 	case !op.Restored.IsZero():
@@ -25,21 +26,21 @@ func (op SetRules) generations(l *Ledger, set *rules.Set) (quota.Generations, er
 	return quota.Generations{}, nil
 }
 
-// generationsOf returns the generations that rules get if they are those of the next configuration.
+// generationsOf returns the generations that the limits of next would get in the next configuration.
 func (c *Config) generationsOf(next *rules.Set) quota.Generations {
 	return next.GenerationsAt(c.cluster, c.documents, c.Generations, c.Version+1)
 }
 
-// RulesAfter returns what Rules will return after an edit to these rules. It stamps them, so they must not be shared
-// yet: see rules.Set.Stamp.
+// RulesAfter previews what Rules would return after an edit that applies next. It writes the generations into next, so
+// no other goroutine may use next yet: see rules.Set.Stamp.
 func (c *Config) RulesAfter(next *rules.Set) *rules.Set {
 	next.Stamp(c.generationsOf(next).Rates)
 	return next.With(c.KeyLimits())
 }
 
-// retireGenerations makes sure that no old generation is used again. It is for a ledger that does not know which rate
-// limits were removed before the configuration with this version, as after an upgrade. From then on, new limits get a
-// generation that none of those can have had.
+// retireGenerations gives every limit that is added from now on a generation of at least version. A ledger needs that
+// if it has no record of earlier removals, as after an upgrade: a new limit might otherwise reuse the keys of a removed
+// one.
 func (l *Ledger) retireGenerations(next *Config, version uint64) {
 	if l.hasGenerations() {
 		next.Generations.Unused = version
@@ -52,7 +53,7 @@ func (t *accountTable) hasEnded(a *Account) bool {
 	if !hasGenerations(t.version) || !a.Orphaned() || a.split.Override || len(a.held) > 0 {
 		return false
 	}
-	// The unseen keys of a rule that is gone may have moved to another rule, and can move back.
+	// If another rule has taken the key over, a later edit can give it back, and its tokens matter again.
 	counts := a.split.counts
 	return counts[len(counts)-1].limit == nil
 }

@@ -2,25 +2,28 @@ package planner
 
 import "github.com/quorate/quorate/coordinator/quota"
 
-// leaseChanges moves the leases of a token bucket towards their goals, where that is worth an assignment.
+// leaseChanges moves each region's lease of a token bucket towards its goal, the part of the limit that the region
+// should have. A lease has two dimensions, rate and burst. Each change costs two Raft entries, so a change within the
+// dead band is not made.
 type leaseChanges struct {
 	*division
 	policy bucketPolicy
 }
 
-// bucketPolicy is what the two strategies for token buckets decide differently about a change.
+// bucketPolicy is the part in which the two strategies for token buckets differ.
 type bucketPolicy interface {
 	// tooSoon reports whether a change of the region's rate or burst has to wait. If so, it defers the plan.
 	tooSoon(a *allocation, dim int) bool
 	// mostCredit returns how many tokens a growth of the region's burst may bring.
 	mostCredit(a *allocation, growth quota.Tokens) quota.Tokens
-	// hoards reports whether the region's burst is cut to its goal for the tokens in it, even if no region lacks burst.
-	hoards(*allocation) bool
+	// holdsUnneededTokens reports whether the region has tokens that others need. Tokens move only with burst, so its
+	// burst is then cut to the goal, even if no region lacks burst.
+	holdsUnneededTokens(*allocation) bool
 	// idleBurst returns how much of its burst a recall leaves to a region that is not active.
 	idleBurst() int64
 }
 
-// plan plans the changes, and reports whether regions lack anything.
+// plan adds the assignments, and reports whether any region is short of rate or burst.
 func (c leaseChanges) plan(short shortage) bool {
 	c.shrink(short)
 	c.grow()
@@ -31,8 +34,8 @@ func (c leaseChanges) plan(short shortage) bool {
 // shrink recalls what other regions need, and leases that are not used. If no region lacks
 // anything, active regions keep what they have, in case their demand comes back.
 //
-// A standing share that its region does not use is recalled like a lease: it sleeps until no
-// region needs more than its share of the key.
+// A standing share that its region does not use is recalled like a lease, and lent to the others. The region gets it
+// back once no region needs more than its own share of the key.
 func (c leaseChanges) shrink(short shortage) {
 	for _, a := range c.allocations {
 		if !a.canGive() {
@@ -41,7 +44,7 @@ func (c leaseChanges) shrink(short shortage) {
 		to, worth := c.excessCut(a, short)
 		switch to = c.keeps(a, to); {
 		case worth && to != a.cur():
-			c.assign(a, c.growUncut(a, to), c.policy.mostCredit)
+			c.assign(a, c.growOtherDimension(a, to), c.policy.mostCredit)
 		case !a.active() && a.leased():
 			c.retire(a)
 		}
@@ -62,13 +65,14 @@ func (c leaseChanges) excessCut(a *allocation, short shortage) (to part, worth b
 		to[dim] = a.goal[dim]
 		worth = worth || short[dim] == recallAll || excess >= band && !c.policy.tooSoon(a, dim)
 	}
-	if c.policy.hoards(a) {
+	if c.policy.holdsUnneededTokens(a) {
 		to[burst], worth = a.goal[burst], true
 	}
 	return to, worth
 }
 
-// keeps returns what a region keeps if its lease is cut. One that is not active gives up more, and none a share that must stay awake.
+// keeps adjusts the result of a cut. An idle region is cut further, down to its goal. No region is cut below a standing
+// share that may not be lent out.
 func (c leaseChanges) keeps(a *allocation, to part) part {
 	if !a.active() {
 		to = to.min(part{a.goal[rate], max(a.goal[burst], partOf(a.share)[burst])})
@@ -83,9 +87,9 @@ func (c leaseChanges) keeps(a *allocation, to part) part {
 	return to
 }
 
-// growUncut lets an active region's rate grow if only its burst is cut, and the other way round. It gets no other
-// assignment until it has confirmed this one.
-func (c leaseChanges) growUncut(a *allocation, to part) part {
+// growOtherDimension raises an active region's rate in the assignment that cuts its burst, or the other way round.
+// Otherwise the raise would wait a round trip, because a region has one unconfirmed assignment at a time.
+func (c leaseChanges) growOtherDimension(a *allocation, to part) part {
 	for dim, cur := range a.cur() {
 		if a.active() && to[dim] == cur {
 			to[dim] += max(0, min(c.spare()[dim], a.goal[dim]-cur))
@@ -94,7 +98,8 @@ func (c leaseChanges) growUncut(a *allocation, to part) part {
 	return to
 }
 
-// retire ends the lease of a region that is not active. If its share has to sleep on, it only loses what it has beyond the share.
+// retire returns an idle region from its lease to its standing share. While others still borrow that share, the lease
+// must stay, and is only capped at the size of the share.
 func (c leaseChanges) retire(a *allocation) {
 	if (a.lease().Covers(a.share) || !c.busy()) && c.canWake(a) {
 		c.release(a, c.level)
@@ -119,7 +124,7 @@ func (c leaseChanges) grow() {
 		}
 		to := partOf(a.reserved())
 		to[rate], to[burst] = to[rate]+a.growth[rate], to[burst]+a.growth[burst]
-		// Tokens from the pool need burst to travel with, however little it is.
+		// An assignment carries tokens only if it adds burst, so any growth of the burst is worth it then.
 		if c.worthGrowth(a, rate, to) || c.worthGrowth(a, burst, to) || a.fromPool > 0 && to[burst] > a.cur()[burst] {
 			c.assign(a, to.max(a.cur()), c.policy.mostCredit)
 		}

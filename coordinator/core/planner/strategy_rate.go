@@ -68,9 +68,10 @@ func (p *ratePlan) roomyBurst() int64 {
 func (*ratePlan) tooSoon(*allocation, int) bool                              { return false }
 func (*ratePlan) mostCredit(_ *allocation, growth quota.Tokens) quota.Tokens { return growth }
 
-// hoards goes by the level, because a large burst is harmless while the bucket is empty. Unneeded tokens, however, can
-// help regions that are short of rate or, if this region is idle, any region that is low on tokens.
-func (p *ratePlan) hoards(a *allocation) bool {
+// holdsUnneededTokens looks at the bucket's level, because a large burst is harmless while the bucket is empty.
+// Unneeded tokens, however, can help regions that are short of rate or, if this region is idle, any region that is low
+// on tokens.
+func (p *ratePlan) holdsUnneededTokens(a *allocation) bool {
 	if a.active() && a.cur()[burst] > p.mayKeep(a, p.scale.burst) {
 		return true
 	}

@@ -251,5 +251,5 @@ func (p *tokenPlan) tooSoon(a *allocation, dim int) bool {
 
 // The targets already place all tokens, so there is no excess. Idle regions keep no burst, because their tokens may be
 // the last ones.
-func (*tokenPlan) hoards(*allocation) bool { return false }
-func (*tokenPlan) idleBurst() int64        { return 0 }
+func (*tokenPlan) holdsUnneededTokens(*allocation) bool { return false }
+func (*tokenPlan) idleBurst() int64                     { return 0 }

@@ -79,9 +79,9 @@ type Check struct {
 	PeriodStart quota.Micros
 	// Expires is how long an unchanged entry counts against the allowance, or 0 for ever.
 	Expires quota.Micros
-	// Aside is the key's unflushed usage in the asking agent's memory, which also counts against the allowance.
+	// Unflushed is the key's unflushed usage in the asking agent's memory, which also counts against the allowance.
 	// Reporter.Prepare sets it. Just after an outage, it adds what other agents may have in theirs.
-	Aside quota.Tokens
+	Unflushed quota.Tokens
 	// Notify says that the leader is to be notified if the budget is spent. Stores ignore it.
 	Notify bool
 	// LocalFirst says that Need must only fit what the customer has left, if the line's Mark has the class.
@@ -99,7 +99,7 @@ type Check struct {
 	// Fallback is for the reporter. A store reads only its WindowEnd, if it logs the check.
 	Fallback Fallback
 
-	// ForOthers is the part of Aside that stands for other agents: see reporter_recovery.go.
+	// ForOthers is the part of Unflushed that stands for other agents: see reporter_recovery.go.
 	ForOthers quota.Tokens
 }
 

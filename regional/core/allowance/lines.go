@@ -163,7 +163,7 @@ func (l *line) Read(now quota.Micros, a *usage.Check, parts quota.Tokens) (v usa
 		allowance = l.defaults[a.Class]
 	}
 	own, entered := l.Open.ByKey[a.Key]
-	unbooked := usage.Add(l.unbooked(now, a), a.Aside)
+	unbooked := usage.Add(l.unbooked(now, a), a.Unflushed)
 	v.Unready = l.isUnready(a)
 	v.LocalFirst = a.LocalFirst && slices.Contains(l.mark.Classes, usage.ClassID(a.Class))
 	v.Allowance = allowance / parts

@@ -1,24 +1,25 @@
 package allowance
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
-// Refunding a charge that is already sealed or booked frees no allowance until the refund is booked, too (R2 in the
-// package comment). Meanwhile the line keeps the sum of such refunds. Say a customer has reserved their whole limit of
-// 1,000, and 900 are refunded. A local-first budget admits 900 again at once, even in a partition. A strict one only
-// shows them in Verdict.Refunded, so that a request can wait until they are booked. So does either kind for a
-// refund of what a balance has paid.
+// This file lets a region use refunds that the leader has not booked yet. Say a customer has reserved their whole limit
+// of 1,000, that charge is reported, and a settlement refunds 900. The region's allowance stays 0 until the refund is
+// booked too (R2 in the package comment). So each line keeps a sum of its unbooked refunds for each key:
+//
+//   - A local-first budget subtracts the sum from the usage (Verdict.Offset), and admits 900 again at once, even in a
+//     partition.
+//   - A strict budget only reports the sum (Verdict.Refunded), so that a request can wait for the booking.
+//
+// A refund of a charge that prepaid credit has paid is only reported, under either kind of budget.
 
 // refundKey identifies a key and the start of a period. Refunds of an earlier period free nothing.
 type refundKey struct {
 	key    quota.Key
 	period quota.Micros
-	// toBalance selects the sum of the refunds beyond the known usage, which a balance may get back.
+	// toBalance selects the second sum: refunds that exceed the known usage, and so may return to prepaid credit.
 	toBalance bool
 }
 
@@ -35,8 +36,8 @@ func (l *line) refunded(k refundKey) quota.Tokens {
 	return usage.Add(l.Open.refunds[k], l.Sealed.refunds[k])
 }
 
-// countRefunds applies the key's unbooked refunds and v.AbovePlan to a verdict. booked is the part of v.Used that comes
-// from the hint.
+// countRefunds applies the key's unbooked refunds to a verdict, and takes v.AbovePlan off its usage. booked is the part
+// of v.Used that the leader has booked.
 func (l *line) countRefunds(now quota.Micros, a *usage.Check, v *usage.Verdict, booked quota.Tokens) {
 	var refunded quota.Tokens
 	if k, isKnown := refundKeyOf(a, v.Terms); isKnown {
@@ -48,16 +49,17 @@ func (l *line) countRefunds(now quota.Micros, a *usage.Check, v *usage.Verdict, 
 		v.Used -= v.AbovePlan
 		return
 	}
-	// The usage may have fallen since the refunds were noted: by expiry, a reset, or refunds in other regions.
+	// The offset must not exceed the usage, which may have fallen since: by expiry, a reset, or refunds in other regions.
 	refunded = min(refunded, usage.Add(booked, l.Sealed.ByKey[a.Key].unbookedAt(now, a.Expires)))
-	// What was used of a larger plan does not count against a balance, so refunding it frees nothing more.
+	// After a downgrade, the usage above the new plan is left out anyway, and refunds lower that part first. With 500
+	// above the plan, a refund of 300 frees nothing, and one of 800 frees 300. So the two overlap, and do not add up.
 	refunded = max(refunded, v.AbovePlan)
 	v.Offset = min(refunded, quota.MaxTokens-v.Terms.Total(a.Limit))
 	v.Used -= v.Offset
 }
 
-// refundedToBalance returns the unbooked refunds that countRefunds does not cover otherwise, because a balance has paid
-// for their charges. That includes a charge that was booked after its refund was noted.
+// refundedToBalance returns the unbooked refunds that will return to prepaid credit. That needs a customer who has used
+// up their plan. It includes a refund that was counted as an offset, if credit has since paid for its charge.
 func (l *line) refundedToBalance(a *usage.Check, v *usage.Verdict, k refundKey, booked quota.Tokens) quota.Tokens {
 	if booked < v.Terms.Included(a.Limit) {
 		return 0
@@ -85,8 +87,9 @@ func (l *line) enter(now quota.Micros, a *usage.Check, cost quota.Tokens) quota.
 	return change
 }
 
-// noteRefund adds to the sum of a key's refunds, up to the charges that the line knows of. A hint does not show what a
-// balance has paid, and a reversed top-up may claim that refund, so it can be spent only once it is booked.
+// noteRefund adds a refund to the key's sums. Up to the usage that the line knows of, it can become an offset. The rest
+// goes to the sum for prepaid credit, and cannot be spent until it is booked, because the customer may owe it for a
+// top-up that was reversed.
 func (l *line) noteRefund(now quota.Micros, a *usage.Check, refund quota.Tokens) {
 	var known usage.Verdict
 	l.Hints[a.Key].AddTo(&known, now)
@@ -111,46 +114,4 @@ func (es *Entries) addRefund(k refundKey, refund quota.Tokens) {
 		es.refunds = map[refundKey]quota.Tokens{}
 	}
 	es.refunds[k] = usage.Add(es.refunds[k], refund)
-}
-
-// Write IDs keep refunds through a failover of Redis: see usage.WriteID. Lines is the in-memory reference for that,
-// too.
-
-// addWriteID stores the write ID of a write beside its entries, unless it is zero.
-func (es *Entries) addWriteID(t usage.WriteID) {
-	if t.IsZero() {
-		return
-	}
-	added := usage.NewWriteIDSet(t.Series, t.Number)
-	bySeries := func(s usage.WriteIDSet, series uint64) int { return cmp.Compare(s.Series, series) }
-	if i, found := slices.BinarySearchFunc(es.writeIDs, t.Series, bySeries); found {
-		es.writeIDs[i] = es.writeIDs[i].Union(added)
-	} else {
-		es.writeIDs = slices.Insert(es.writeIDs, i, added)
-	}
-}
-
-// Flush is Store.Flush.
-func (ls *Lines) Flush(now quota.Micros, flushes []usage.Flush) (positions []uint64) {
-	for _, f := range flushes {
-		l := &ls.Lines[f.Shard]
-		positions = append(positions, l.position())
-		if !f.IsAddedAt(l.position()) {
-			continue
-		}
-		for _, e := range f.Entries {
-			l.Open.Add(now, e, 0)
-		}
-		l.Open.addWriteID(f.WriteID)
-	}
-	return positions
-}
-
-// position returns the id of the batch that the open entries will follow, or 0 if the line has no table that it
-// trusts.
-func (l *line) position() uint64 {
-	if l.Last == 0 || l.trust == untrusted {
-		return 0
-	}
-	return cmp.Or(l.sealedID, l.Last)
 }

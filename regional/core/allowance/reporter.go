@@ -15,7 +15,7 @@ const millisecond = quota.Second / 1000
 // (rounds), and decides from memory while the store is unavailable. It has three kinds of caller:
 //
 //   - A decision calls Prepare, then the store, then Follow. If the store does not answer, it calls Undo and GiveUp
-//     instead of Follow, and gets its verdicts from Alone.
+//     instead of Follow, and gets its verdicts from TakeInMemory.
 //   - The report loop calls Next, Begin and End, and sends each round to the leader.
 //   - The inquiry loop calls BeginInquiry and EndInquiry.
 //
@@ -89,10 +89,11 @@ type Outcome struct {
 	// Coming means that an allowance is pending: the check does not fit, but may after the next round or inquiry. The
 	// request can wait for its key to appear in Round.Keys or Inquiry.Keys.
 	Coming bool
-	// Alone means that the in-memory fallback has decided. The verdict covers only this agent's part of the allowance.
-	Alone bool
+	// FromMemory means that the in-memory fallback has decided. The verdict covers only this agent's part of the
+	// allowance.
+	FromMemory bool
 	// NeedsMemory says that the store has answered, but lacks its table or its hints, or may lack the usage in other
-	// agents' memory. Reporter.Alone should take the check.
+	// agents' memory. Reporter.TakeInMemory should take the check.
 	NeedsMemory bool
 	// Withheld means that the check does not fit because an unreachable region holds the allowance that it needs.
 	Withheld bool
@@ -138,8 +139,8 @@ func NewReporter(cfg ReporterConfig) *Reporter {
 	}
 }
 
-// Take calls the store and then Follow, and charges all checks or none. If ok is false, use Alone: a line is in the
-// fallback, or the call has failed, in which case it may still have charged the checks.
+// Take calls the store and then Follow, and charges all checks or none. If ok is false, use TakeInMemory: a line is in
+// the fallback, or the call has failed, in which case it may still have charged the checks.
 //
 // Only dry runs use it. Decisions check rate limits and budgets in one call of their own, between Prepare and Follow.
 func (c *Reporter) Take(ctx context.Context, now quota.Micros, checks []usage.Check) (all []Outcome, ok bool) {
@@ -167,7 +168,7 @@ func (c *Reporter) inFallback(lines usage.Set) bool {
 }
 
 // Prepare completes asks before they are sent to the store. It issues their write IDs, counts their costs as in flight,
-// and sets Aside to the usage that this agent has not flushed yet, which a store that has just recovered would
+// and sets Unflushed to the usage that this agent has not flushed yet, which a store that has just recovered would
 // otherwise admit again. Follow or GiveUp must come after it, and after any Undo of the call.
 func (c *Reporter) Prepare(now quota.Micros, checks []usage.Check) {
 	c.mu.Lock()
@@ -180,9 +181,9 @@ func (c *Reporter) Prepare(now quota.Micros, checks []usage.Check) {
 		}
 		a.MayLog = a.IsPlainCheck()
 		a.ForOthers = 0
-		a.Aside = c.UnackedUsage.unbooked(now, a)
+		a.Unflushed = c.UnackedUsage.unbooked(now, a)
 		if c.inFallback(usage.All) {
-			a.Aside = usage.Add(a.Aside, c.Outage.Lines.Lines[usage.ShardOf(a.Key)].unbooked(now, a))
+			a.Unflushed = usage.Add(a.Unflushed, c.Outage.Lines.Lines[usage.ShardOf(a.Key)].unbooked(now, a))
 		}
 		if a.Cost <= 0 || a.IsMeter() {
 			continue

@@ -86,13 +86,13 @@ func (ce *cacheEntry) applyLeaderHint(now quota.Micros, h usage.Hint, marked boo
 }
 
 // applyVerdict updates the entry from a verdict of the store, whose unbooked usage includes the agent's own part of
-// Ask.Aside.
+// Ask.Unflushed.
 func (ce *cacheEntry) applyVerdict(now quota.Micros, a *usage.Check, v *usage.Verdict, at position) {
 	ce.known = v.LocalFirst
 	ce.usedFallback = ce.usedFallback && !v.LocalFirst
 	unbooked := v.Allowance - v.Room
 	growth := ce.setHint(now, usage.Hint{Used: v.Used + v.AbovePlan - unbooked, Lasts: v.Lasts, Terms: v.Terms}, at.booked)
-	unflushed := a.Aside - a.ForOthers
+	unflushed := a.Unflushed - a.ForOthers
 	seen := max(0, unbooked-unflushed-ce.flushed.since(0))
 	if growth == 0 && a.Cost >= 0 { // concurrent requests report their verdicts in any order
 		seen = max(seen, ce.seen.tokens)

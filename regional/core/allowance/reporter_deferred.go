@@ -34,8 +34,8 @@ func (c *Reporter) Defer(all []usage.Deferred) {
 	}
 }
 
-// Unkept returns how many settlements passed to Defer the coordinators have not acknowledged yet.
-func (c *Reporter) Unkept() int {
+// Unacknowledged returns how many settlements passed to Defer the coordinators have not acknowledged yet.
+func (c *Reporter) Unacknowledged() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.outbox.unacked)

@@ -20,9 +20,9 @@ import (
 // others have charged since its last verdict. So they divide at most the standing allowance: a larger one has grown
 // because its key spends fast, and much of it is probably spent.
 
-// Alone decides asks in the in-memory fallback. If charge is set and all fit, it charges them in memory, from where
-// they are flushed when the store recovers.
-func (c *Reporter) Alone(now quota.Micros, checks []usage.Check, charge bool) []Outcome {
+// TakeInMemory decides asks in the in-memory fallback. If charge is set and all fit, it charges them in memory, from
+// where they are flushed when the store recovers.
+func (c *Reporter) TakeInMemory(now quota.Micros, checks []usage.Check, charge bool) []Outcome {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	o := &c.Outage
@@ -41,7 +41,7 @@ func (c *Reporter) Alone(now quota.Micros, checks []usage.Check, charge bool) []
 		v.Fits = a.IsUnchecked() || !v.Crowded && usage.Add(earlier[a.Key], a.Need) <= v.Room
 		earlier[a.Key] = usage.Add(earlier[a.Key], max(0, a.Cost))
 		verdicts[i] = v
-		all[i] = Outcome{Verdict: v, Alone: true, Coming: !v.Fits && mayGrow}
+		all[i] = Outcome{Verdict: v, FromMemory: true, Coming: !v.Fits && mayGrow}
 		if !v.Fits {
 			c.pendingDenials.add(a)
 			charge = false
@@ -63,7 +63,7 @@ func (c *Reporter) Alone(now quota.Micros, checks []usage.Check, charge bool) []
 func (c *Reporter) partOf(now quota.Micros, a *usage.Check) (v usage.Verdict, mayGrow bool) {
 	l := &c.Outage.Lines.Lines[usage.ShardOf(a.Key)]
 	own := *a
-	own.Aside = c.UnackedUsage.unbooked(now, a) // the rest of Aside is in l already
+	own.Unflushed = c.UnackedUsage.unbooked(now, a) // the rest of Unflushed is in l already
 	v = l.Read(now, &own, 1)
 	inMemory := v.Allowance - v.Room
 	agents := quota.Tokens(c.Config.Agents())

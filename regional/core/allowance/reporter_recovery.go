@@ -91,10 +91,10 @@ func (ce *cacheEntry) spentOfPart(now quota.Micros, unflushed quota.Tokens) quot
 	return usage.Add(usage.Add(unflushed, ce.recovery.lately(now)), ce.inFlight)
 }
 
-// keepToPart raises the Aside of a check by the other agents' parts, if its key is recovering. The caller holds the
+// keepToPart raises the Unflushed of a check by the other agents' parts, if its key is recovering. The caller holds the
 // lock.
 func (c *Reporter) keepToPart(now quota.Micros, a *usage.Check, ce *cacheEntry) {
-	isRecovering := a.Aside > 0 || now < ce.recovery.until || c.recovering.has(now, usage.ShardOf(a.Key))
+	isRecovering := a.Unflushed > 0 || now < ce.recovery.until || c.recovering.has(now, usage.ShardOf(a.Key))
 	if !isRecovering || a.IsUnchecked() || a.CanNeverFit() {
 		return
 	}
@@ -102,12 +102,12 @@ func (c *Reporter) keepToPart(now quota.Micros, a *usage.Check, ce *cacheEntry) 
 	if others == 0 {
 		return
 	}
-	own := usage.Add(a.Aside, ce.recovery.lately(now))
+	own := usage.Add(a.Unflushed, ce.recovery.lately(now))
 	if a.Fallback.LocalFirst {
-		own = usage.Add(ce.spentOfPart(now, a.Aside), a.Need)
+		own = usage.Add(ce.spentOfPart(now, a.Unflushed), a.Need)
 	}
-	a.ForOthers = others * min(own, (quota.MaxTokens-a.Aside)/others)
-	a.Aside += a.ForOthers
+	a.ForOthers = others * min(own, (quota.MaxTokens-a.Unflushed)/others)
+	a.Unflushed += a.ForOthers
 }
 
 // withoutOthers returns a verdict whose amounts leave out what its check has set aside for other agents. Fits stays.

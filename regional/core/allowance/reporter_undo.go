@@ -20,7 +20,7 @@ type Stray struct {
 	Charged func(context.Context) ([]quota.Tokens, error)
 	// IsMarked says that the call writes the mark of a settlement, and so is not refunded: see reporter_marked.go.
 	IsMarked bool
-	// inMemory is set if Reporter.Alone has made the charges, and not the store. It has the amount for each check.
+	// inMemory is set if Reporter.TakeInMemory has made the charges, and not the store. It has the amount for each check.
 	inMemory []quota.Tokens
 }
 
@@ -36,7 +36,7 @@ func Charge(checks []usage.Check, verdicts []usage.Verdict) Stray {
 	return Stray{Checks: checks, Charged: func(context.Context) ([]quota.Tokens, error) { return net, nil }}
 }
 
-// ChargeInMemory is Charge for a call of Reporter.Alone.
+// ChargeInMemory is Charge for a call of Reporter.TakeInMemory.
 func ChargeInMemory(checks []usage.Check, verdicts []usage.Verdict) Stray {
 	s := Charge(checks, verdicts)
 	s.inMemory = netCharges(checks, verdicts)
@@ -92,7 +92,8 @@ func (c *Reporter) Undo(now quota.Micros, s Stray) {
 
 func isRefundOrFinal(a usage.Check) bool { return a.Cost < 0 || a.Purpose == usage.FinalCost }
 
-// refundInMemory takes back what Alone has charged, so that other requests can spend it. The caller holds the lock.
+// refundInMemory takes back what TakeInMemory has charged, so that other requests can spend it. The caller holds the
+// lock.
 func (c *Reporter) refundInMemory(now quota.Micros, checks []usage.Check, net []quota.Tokens) {
 	for i, tokens := range net {
 		if a := &checks[i]; tokens != 0 {

@@ -17,15 +17,15 @@ import (
 // This file adapts budgets (usage quotas) to the stages of a decision, which work on token buckets. It converts a
 // bucket.Ask to a usage.Check, and the budget's outcome back to a bucket.Verdict. In that verdict, Level is what the
 // region can spend right now, and Burst is its allowance, or the whole limit if the budget is local-first. What has no
-// equivalent in a bucket, such as global usage and the customer's terms, is kept in an account.
+// equivalent in a bucket, such as global usage and the customer's terms, is kept in a budgetState.
 
 // Reporter counts the limits of a day or more: see allowance.Reporter.
 type Reporter interface {
 	// Take charges all asks or none. ok is false if the region's store is unavailable.
 	Take(ctx context.Context, now quota.Micros, asks []usage.Check) (all []allowance.Outcome, ok bool)
-	// Alone is Take in the in-memory fallback, against this agent's part of the allowances. Without charge it only
+	// TakeInMemory is Take in the in-memory fallback, against this agent's part of the allowances. Without charge it only
 	// checks.
-	Alone(now quota.Micros, asks []usage.Check, charge bool) []allowance.Outcome
+	TakeInMemory(now quota.Micros, asks []usage.Check, charge bool) []allowance.Outcome
 	// Prepare completes asks before the store gets them, and Follow takes its verdicts.
 	Prepare(now quota.Micros, asks []usage.Check)
 	Follow(now quota.Micros, asks []usage.Check, verdicts []usage.Verdict, charged bool) []allowance.Outcome
@@ -43,8 +43,8 @@ type Reporter interface {
 	BooksTime(now, wall quota.Micros) quota.Micros
 }
 
-// account is the state of one budget key during one request: the inputs of its ask, and the last outcome.
-type account struct {
+// budgetState is the state of one budget key during one request: the inputs of its ask, and the last outcome.
+type budgetState struct {
 	limit *rules.Limit
 	// These are as in usage.Check, where windowStart is PeriodStart.
 	chosen                   quota.Tokens
@@ -58,16 +58,16 @@ type account struct {
 	allowance.Outcome
 }
 
-// accountOf returns a new account for a budget, or shares that of an earlier item that asks the same key alike.
-func accountOf(q *question, others []item) *account {
+// budgetStateOf returns a new state for a budget, or shares that of an earlier item that asks the same key alike.
+func budgetStateOf(q *question, others []item) *budgetState {
 	for i := range others {
 		o := &others[i]
 		isAlike := o.hold.role == q.hold.role && o.limit.NeverDenies() == q.limit.NeverDenies()
 		if o.budget && o.ask.Key == q.ask.Key && isAlike {
-			return o.account
+			return o.budgetState
 		}
 	}
-	return &account{limit: q.limit, chosen: planOf(q.limit)}
+	return &budgetState{limit: q.limit, chosen: planOf(q.limit)}
 }
 
 // need returns the headroom that an ask requires. Refunds and late costs require none. A permitted debt lowers it: a
@@ -83,24 +83,24 @@ func need(a *bucket.Ask) quota.Tokens {
 }
 
 // left returns what is left of the limit and the balance, as far as the region knows.
-func (ac *account) left() quota.Tokens { return ac.Terms.Total(ac.limit.Burst) - ac.Used }
+func (bs *budgetState) left() quota.Tokens { return bs.Terms.Total(bs.limit.Burst) - bs.Used }
 
 // check converts a question into the form that the store takes for budgets. policy is Allowed or Denied if
 // on_disconnect or on_store_failure overrides the allowance, and 0 otherwise.
-func (ac *account) check(q *question, policy bucket.Holding) usage.Check {
-	l, a := ac.limit, &q.ask
+func (bs *budgetState) check(q *question, policy bucket.Holding) usage.Check {
+	l, a := bs.limit, &q.ask
 	b := usage.Check{
 		Key: a.Key, Class: l.Class(), Cost: a.Cost, Purpose: q.purpose, Treatment: q.treatment, Need: q.need(),
-		Limit: l.Burst, Chosen: ac.chosen, MaxUsed: min(l.Burst+a.Debt, quota.MaxTokens),
-		Made: ac.made, PeriodStart: ac.windowStart,
+		Limit: l.Burst, Chosen: bs.chosen, MaxUsed: min(l.Burst+a.Debt, quota.MaxTokens),
+		Made: bs.made, PeriodStart: bs.windowStart,
 		LocalFirst: l.IsLocalFirstBudget() && policy != bucket.Denied,
 	}
-	b.Fallback = ac.fallback
-	b.Plan = ac.plan
+	b.Fallback = bs.fallback
+	b.Plan = bs.plan
 	b.EmptyPlan = l.IsEmptyPlan()
-	b.Until = cmp.Or(q.hold.until, ac.until)
-	b.Unprotected = ac.unprotected
-	b.Notify = !ac.shadow && len(l.NotifyAt()) > 0
+	b.Until = cmp.Or(q.hold.until, bs.until)
+	b.Unprotected = bs.unprotected
+	b.Notify = !bs.shadow && len(l.NotifyAt()) > 0
 	b.Expires = l.LongestWindow() + l.LongestWindow()/cache.ClockError
 	if a.Cost == 0 && !a.Settle && l.Burst <= 0 {
 		// A cost of 0 needs no headroom and would always pass. But a limit of 0 must deny it, unless the customer has a
@@ -127,18 +127,18 @@ func forMemory(a usage.Check) usage.Check {
 	return a
 }
 
-// recordOutcome keeps the answer about a budget in its account, and converts it to a verdict like that of a rate limit.
-func (ac *account) recordOutcome(o allowance.Outcome, policy bucket.Holding) bucket.Verdict {
+// recordOutcome keeps the answer about a budget in its state, and converts it to a verdict like that of a rate limit.
+func (bs *budgetState) recordOutcome(o allowance.Outcome, policy bucket.Holding) bucket.Verdict {
 	if policy == bucket.Denied {
 		o.Fits = false
 		o.Coming = false
 	}
-	ac.Outcome = o
+	bs.Outcome = o
 	v := bucket.Verdict{Admitted: o.Fits, Holding: cmp.Or(policy, bucket.OnLease), Uncharged: o.Uncharged}
-	v.Level = o.Spendable(ac.limit.Burst)
+	v.Level = o.Spendable(bs.limit.Burst)
 	v.Capacity.Burst = o.Allowance
 	if o.LocalFirst {
-		v.Capacity.Burst = max(o.Allowance, o.Terms.Total(ac.limit.Burst))
+		v.Capacity.Burst = max(o.Allowance, o.Terms.Total(bs.limit.Burst))
 	}
 	if o.Coming {
 		v.Retry = quota.MicrosOf(pollInterval / 2)
@@ -170,12 +170,12 @@ func (t *task) sendWithBudgets(ctx context.Context, s *step, take enforce.Take) 
 		allow := partitioned && b.ask.Mode == bucket.ModeAllow
 		deny := partitioned && b.ask.Mode == bucket.ModeDeny
 		b.policy = policyOf(&b.ask, allow, deny)
-		take.Budgets[i] = b.item.account.check(&b.question, b.policy)
+		take.Budgets[i] = b.item.budgetState.check(&b.question, b.policy)
 		if b.policy == bucket.Denied {
 			take.Budgets[i].Need = impossibleNeed
 		}
 		// A request that the enforced rules deny must not be invoiced, so it only probes a shadow budget.
-		if b.item.account.shadow && !t.serves(b.item) && b.onDenial != isSpent {
+		if b.item.budgetState.shadow && !t.serves(b.item) && b.onDenial != isSpent {
 			take.Budgets[i].Cost = 0
 		}
 	}
@@ -198,8 +198,8 @@ func (t *task) sendWithBudgets(ctx context.Context, s *step, take enforce.Take) 
 	}
 	for i := 0; err == nil && i < len(s.budgets); i++ {
 		b := &s.budgets[i]
-		b.verdict = b.item.account.recordOutcome(outcomes[i], b.policy)
-		b.item.account.unprotected = take.Budgets[i].Unprotected
+		b.verdict = b.item.budgetState.recordOutcome(outcomes[i], b.policy)
+		b.item.budgetState.unprotected = take.Budgets[i].Unprotected
 	}
 	return res, err
 }
@@ -222,8 +222,8 @@ func (t *task) undo(it *item) bool {
 	if !it.budget {
 		return false
 	}
-	asks := []usage.Check{it.account.check(it.question, 0)}
-	t.e.cfg.Clerk.Undo(quota.MicrosOf(t.now), allowance.Charge(asks, []usage.Verdict{{Uncharged: it.v.Uncharged}}))
+	asks := []usage.Check{it.budgetState.check(it.question, 0)}
+	t.e.cfg.Reporter.Undo(quota.MicrosOf(t.now), allowance.Charge(asks, []usage.Verdict{{Uncharged: it.v.Uncharged}}))
 	return true
 }
 
@@ -241,19 +241,19 @@ func policyOf(a *bucket.Ask, allow, deny bool) bucket.Holding {
 
 // decideLocally applies a policy to a budget in the in-memory fallback. Without charge it only checks. With charge it
 // records the cost unchecked, because the request has been admitted by then.
-func (ac *account) decideLocally(
+func (bs *budgetState) decideLocally(
 	budgets Reporter, now quota.Micros, q *question, policy rules.OnStoreFailure, charge bool,
 ) bucket.Verdict {
 	holding := policyOf(&q.ask, policy == rules.OnStoreFailureAllow, policy == rules.OnStoreFailureDeny)
 	if holding == bucket.Denied {
-		return ac.recordOutcome(allowance.Outcome{Alone: true}, holding)
+		return bs.recordOutcome(allowance.Outcome{FromMemory: true}, holding)
 	}
-	ask := forMemory(ac.check(q, holding))
+	ask := forMemory(bs.check(q, holding))
 	if charge && ask.Need > 0 { // it has been admitted
 		ask.Need = 0
 		ask.Treatment = usage.Uncapped
 	}
-	return ac.recordOutcome(budgets.Alone(now, []usage.Check{ask}, charge)[0], holding)
+	return bs.recordOutcome(budgets.TakeInMemory(now, []usage.Check{ask}, charge)[0], holding)
 }
 
 // deniedOnlyByEmptyStore reports whether a take was denied only by budgets for which the store lacks its table or
@@ -270,9 +270,9 @@ func needsFallback(o allowance.Outcome) bool { return o.NeedsMemory }
 // Such a store denies every budget until the leader has sent allowances and hints, but local-first budgets must keep
 // working without a leader. res and outcomes are the result of the denied take, which has charged nothing.
 //
-// It first charges the budgets with Outcome.NeedsMemory in the agent's in-memory fallback (Reporter.Alone). If they
-// fit, it sends the remaining limits to the store. If these deny or the call fails, it undoes the first charge, so that
-// the request still pays all limits or none. The outcomes are returned in the order of t.Budgets.
+// It first charges the budgets with Outcome.NeedsMemory in the agent's in-memory fallback (Reporter.TakeInMemory). If
+// they fit, it sends the remaining limits to the store. If these deny or the call fails, it undoes the first charge, so
+// that the request still pays all limits or none. The outcomes are returned in the order of t.Budgets.
 func (e *Enforcer) retryWithFallback(
 	ctx context.Context, now quota.Micros, t enforce.Take, res enforce.TakeResult, outcomes []allowance.Outcome,
 ) (enforce.TakeResult, []allowance.Outcome, error) {
@@ -287,13 +287,13 @@ func (e *Enforcer) retryWithFallback(
 			rest.Budgets = append(rest.Budgets, a)
 		}
 	}
-	fromMemory := e.cfg.Clerk.Alone(now, inMemory, true)
+	fromMemory := e.cfg.Reporter.TakeInMemory(now, inMemory, true)
 	fromStore := slices.DeleteFunc(slices.Clone(outcomes), needsFallback)
 	res.Admitted = allFit(fromMemory)
 	if res.Admitted && len(rest.Asks)+len(rest.Budgets) > 0 {
 		res, fromStore, err = e.callWithReporter(ctx, now, rest)
 		if err != nil || !res.Admitted {
-			e.cfg.Clerk.Undo(now, allowance.ChargeInMemory(inMemory, make([]usage.Verdict, len(inMemory))))
+			e.cfg.Reporter.Undo(now, allowance.ChargeInMemory(inMemory, make([]usage.Verdict, len(inMemory))))
 		}
 	}
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-func (t *task) countsBudgets() bool { return t.snap.Budgets && t.e.cfg.Clerk != nil }
+func (t *task) countsBudgets() bool { return t.snap.Budgets && t.e.cfg.Reporter != nil }
 
 // charges returns Decision.Charges: the budgets and meters that an admitted reservation has charged.
 func (t *task) charges() (c enforce.Charges) {
@@ -72,7 +72,7 @@ func (t *task) metersOf(d *planned) iter.Seq2[quota.Key, *rules.Limit] {
 func (t *task) isUnprotected(k quota.Key) bool {
 	for i := range t.items {
 		if it := &t.items[i]; it.budget && it.ask.Key == k {
-			return it.account.unprotected && !it.account.Alone
+			return it.budgetState.unprotected && !it.budgetState.FromMemory
 		}
 	}
 	return false
@@ -156,17 +156,17 @@ func (t *task) stampAccounts() {
 		if !it.budget {
 			continue
 		}
-		ac := it.account
-		ac.shadow = !it.count.meter && (ac.shadow || it.count.rule.Shadow || t.inShadow)
-		ac.plan = it.limit.PlanID()
+		bs := it.budgetState
+		bs.shadow = !it.count.meter && (bs.shadow || it.count.rule.Shadow || t.inShadow)
+		bs.plan = it.limit.PlanID()
 		if at := slices.IndexFunc(t.req.Accounts, func(a enforce.Account) bool { return a.Key == it.ask.Key }); at >= 0 {
-			ac.chosen = t.req.Accounts[at].Plan
-			ac.plan = t.req.Accounts[at].PlanID
-			ac.unprotected = t.req.Accounts[at].Unprotected
+			bs.chosen = t.req.Accounts[at].Plan
+			bs.plan = t.req.Accounts[at].PlanID
+			bs.unprotected = t.req.Accounts[at].Unprotected
 		}
 		t.dateAccount(it)
 		if t.req.Reserves && it.ask.Cost >= 0 {
-			ac.until = t.holdUntil(it.limit)
+			bs.until = t.holdUntil(it.limit)
 		}
 	}
 }
@@ -176,19 +176,19 @@ func (t *task) dateAccount(it *item) {
 	if t.plan.plannedAt == 0 {
 		t.plan.plannedAt = t.e.cfg.Wall()
 	}
-	ac := it.account
-	ac.made = t.plan.plannedAt
+	bs := it.budgetState
+	bs.made = t.plan.plannedAt
 	if t.req.Reserved > 0 {
-		ac.made = t.req.Reserved
+		bs.made = t.req.Reserved
 	}
-	ac.notePeriod(it.window)
+	bs.notePeriod(it.window)
 }
 
 // notePeriod records when the rule's current period began, so that the refund of an earlier charge frees no headroom in
 // it. Only a local-first budget needs that. For a strict one, the books decide what a refund frees.
-func (ac *account) notePeriod(w rules.Window) {
-	if ac.limit.IsLocalFirstBudget() && ac.limit.InFixedWindows() {
-		ac.windowStart = w.Start
+func (bs *budgetState) notePeriod(w rules.Window) {
+	if bs.limit.IsLocalFirstBudget() && bs.limit.InFixedWindows() {
+		bs.windowStart = w.Start
 	}
 }
 
@@ -201,7 +201,7 @@ func (t *task) configureFallbacks() {
 		it := &t.items[i]
 		l := it.limit
 		if it.budget && !l.IsLocalFirstBudget() && !l.Prepaid() {
-			it.account.fallback.WindowEnd = it.window.End
+			it.budgetState.fallback.WindowEnd = it.window.End
 		}
 		if !it.budget || !l.IsLocalFirstBudget() || failsClosed(l) {
 			continue
@@ -212,7 +212,7 @@ func (t *task) configureFallbacks() {
 			f.Standing = min(max(share, quota.Token), l.Burst)
 			f.WindowEnd = it.window.End
 		}
-		it.account.fallback = f
+		it.budgetState.fallback = f
 	}
 }
 

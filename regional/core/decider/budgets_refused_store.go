@@ -19,7 +19,8 @@ import (
 
 // avoidsStore reports whether some checks must be charged in memory, although the store answers.
 func (t *task) avoidsStore(checks []usage.Check) bool {
-	return t.e.cfg.Clerk.StoreIsRefused() && !t.req.Reserves && !t.req.Settle && slices.ContainsFunc(checks, needsNoLeader)
+	isPlain := !t.req.Reserves && !t.req.Settle
+	return isPlain && t.e.cfg.Reporter.StoreIsRefused() && slices.ContainsFunc(checks, needsNoLeader)
 }
 
 // needsNoLeader reports whether a check is a cost that the store would admit without a new allowance.

@@ -157,7 +157,7 @@ descriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 9, quota: {
 		t.Fatal(err)
 	}
 	l := &set.Rules()[0].Limits[0]
-	ask := accountOf(&question{limit: l}, nil).check(&question{ask: bucket.Ask{Cost: quota.Token}}, bucket.OnStanding)
+	ask := budgetStateOf(&question{limit: l}, nil).check(&question{ask: bucket.Ask{Cost: quota.Token}}, bucket.OnStanding)
 	onFastClock := l.Window + l.Window*quota.Micros(quota.DefaultTiming().RhoPPM)/quota.PPM
 	if ask.Expires < onFastClock {
 		t.Errorf("it expires after %v, want at least %v", ask.Expires.Duration(), onFastClock.Duration())
@@ -174,7 +174,7 @@ descriptors: [{key: user, rate_limit: {unit: day, requests_per_unit: 9, quota: {
 		t.Fatal(err)
 	}
 	l := &set.Rules()[0].Limits[0]
-	ask := accountOf(&question{limit: l}, nil).check(&question{ask: bucket.Ask{Cost: quota.Token}}, bucket.OnStanding)
+	ask := budgetStateOf(&question{limit: l}, nil).check(&question{ask: bucket.Ask{Cost: quota.Token}}, bucket.OnStanding)
 	if ask.Expires != 0 {
 		t.Errorf("it expires after %v, want never", ask.Expires.Duration())
 	}

@@ -12,13 +12,13 @@ import (
 )
 
 // This file turns the outcome of a budget into what the client sees: the reason, the remaining amount, and when to
-// retry. Of that outcome, Alone means that the in-memory fallback decided, Coming that the leader may soon grant more,
-// and Room is the headroom left in the region's allowance.
+// retry. Of that outcome, FromMemory means that the in-memory fallback decided, Coming that the leader may soon grant
+// more, and Room is the headroom left in the region's allowance.
 
 // expectAllowance says whether a request that a budget denied should wait: it does if the leader may soon grant more.
 func (t *task) expectAllowance(it *item) coldstart.Prospect {
-	if ac := it.account; ac.Coming && (it.connected() || ac.Alone) {
-		return coldstart.Prospect{Coming: true, FirstLease: !ac.Alone, MaxWait: t.longestWait(it)}
+	if bs := it.budgetState; bs.Coming && (it.connected() || bs.FromMemory) {
+		return coldstart.Prospect{Coming: true, FirstLease: !bs.FromMemory, MaxWait: t.longestWait(it)}
 	}
 	return coldstart.Prospect{}
 }
@@ -27,16 +27,16 @@ func (t *task) expectAllowance(it *item) coldstart.Prospect {
 // enough is free again. If only this region's allowance is short, or running calls hold the rest, Retry is a guess of
 // one second.
 func budgetStatus(it *item) enforce.Status {
-	if it.account.Terms != (usage.Terms{}) || it.limit != it.account.limit {
-		it.question = it.account.withTerms(it.question)
+	if it.budgetState.Terms != (usage.Terms{}) || it.limit != it.budgetState.limit {
+		it.question = it.budgetState.withTerms(it.question)
 	}
-	ac := it.account
+	bs := it.budgetState
 	left := it.leftOfLimit()
 	if s, ok := neverFits(it); ok {
 		return s
 	}
 	s := enforce.Status{Over: it.over(), Limit: it.limit, Reason: budgetReason(it), Source: sources[it.v.Holding]}
-	if ac.Alone && s.Source == enforce.FromLease {
+	if bs.FromMemory && s.Source == enforce.FromLease {
 		s.Source = enforce.FromFallback
 	}
 	s.WindowSeconds = uint32(it.window.Length() / quota.Second)
@@ -55,16 +55,16 @@ func budgetStatus(it *item) enforce.Status {
 	default:
 		s.Reset = it.more(left).Duration()
 		if it.hasHintOfEarlierPeriod() {
-			s.Reset = ac.Lasts.Duration()
+			s.Reset = bs.Lasts.Duration()
 		}
-		s.Partial = ac.Alone || !it.connected() && !ac.LocalFirst
+		s.Partial = bs.FromMemory || !it.connected() && !bs.LocalFirst
 		// Without the store or the leader, promise only what can be spent here.
 		if s.Partial {
-			left = min(left, ac.Room)
+			left = min(left, bs.Room)
 		}
-		if it.limit.Window > 0 && ac.Used > 0 {
-			s.Reset = ac.Lasts.Duration()
-			if ac.Room < ac.Allowance { // something is not booked yet
+		if it.limit.Window > 0 && bs.Used > 0 {
+			s.Reset = bs.Lasts.Duration()
+			if bs.Room < bs.Allowance { // something is not booked yet
 				s.Reset = it.limit.Window.Duration()
 			}
 		}
@@ -75,10 +75,10 @@ func budgetStatus(it *item) enforce.Status {
 
 // withTerms returns a copy of a question with the customer's custom limit and billing period in place of the rule's,
 // for the response. A prepaid budget shows its balance as the limit.
-func (ac *account) withTerms(asked *question) *question {
-	t := &ac.Terms
+func (bs *budgetState) withTerms(asked *question) *question {
+	t := &bs.Terms
 	q := *asked
-	l := ac.limit
+	l := bs.limit
 	if t.Own || t.Balance > 0 && l.Prepaid() {
 		own := l.ForCustomer(t.Limit)
 		if !t.Own {
@@ -93,7 +93,7 @@ func (ac *account) withTerms(asked *question) *question {
 		q.left = q.window.End - now
 	}
 	now := q.window.End - q.left
-	if own, running := ac.ownPeriod(now); running {
+	if own, running := bs.ownPeriod(now); running {
 		q.window = own
 		q.left = own.End - now
 	}
@@ -101,9 +101,9 @@ func (ac *account) withTerms(asked *question) *question {
 }
 
 // ownPeriod returns the customer's own billing period, and whether it is still running.
-func (ac *account) ownPeriod(now quota.Micros) (w rules.Window, running bool) {
-	w = ac.Terms.Period
-	return w, ac.limit.InFixedWindows() && now < w.End
+func (bs *budgetState) ownPeriod(now quota.Micros) (w rules.Window, running bool) {
+	w = bs.Terms.Period
+	return w, bs.limit.InFixedWindows() && now < w.End
 }
 
 // topUpGuess is the Retry-After of an empty prepaid budget. The time of the next top-up is unknown.
@@ -112,19 +112,19 @@ const topUpGuess = time.Minute
 // neverFits returns the status of a denial that waiting cannot end: the prepaid balance is too low, the limit is 0, or
 // the cost exceeds the whole limit. ok is false in any other case, and if the customer's terms are unknown.
 func neverFits(it *item) (s enforce.Status, ok bool) {
-	switch ac := it.account; {
+	switch bs := it.budgetState; {
 	case it.ask.Settle && !it.limit.Prepaid():
-	case !it.over() || ac.Coming || ac.mayFitSoon(it.need()):
-	case !ac.knowsTerms():
-	case it.limit.Prepaid() && ac.left() < it.need():
+	case !it.over() || bs.Coming || bs.mayFitSoon(it.need()):
+	case !bs.knowsTerms():
+	case it.limit.Prepaid() && bs.left() < it.need():
 		return enforce.Status{
-			Over: true, Limit: it.limit, Remaining: remaining(ac.left()), Reset: topUpGuess, Retry: topUpGuess,
+			Over: true, Limit: it.limit, Remaining: remaining(bs.left()), Reset: topUpGuess, Retry: topUpGuess,
 			Reason: enforce.GlobalExhausted, Source: enforce.FromLease,
 		}, true
 	case it.limit.Prepaid():
-	case ac.Terms.Total(ac.limit.Burst) <= 0:
+	case bs.Terms.Total(bs.limit.Burst) <= 0:
 		return early(enforce.ZeroLimit, it.limit), true
-	case it.need() > ac.Terms.Total(ac.limit.Burst):
+	case it.need() > bs.Terms.Total(bs.limit.Burst):
 		return it.tooLarge(), true
 	}
 	return s, false
@@ -132,11 +132,11 @@ func neverFits(it *item) (s enforce.Status, ok bool) {
 
 // knowsTerms reports whether the last outcome reliably includes the customer's terms. It does not if it is from the
 // fallback, or from a line without a table. The customer may then have more than the rule's limit.
-func (ac *account) knowsTerms() bool { return !ac.Alone && !ac.Unready }
+func (bs *budgetState) knowsTerms() bool { return !bs.FromMemory && !bs.Unready }
 
 func budgetReason(it *item) enforce.Reason {
-	switch ac := it.account; {
-	case ac.Alone:
+	switch bs := it.budgetState; {
+	case bs.FromMemory:
 		return enforce.StoreDegraded
 	case it.state == onOverdraft:
 		return enforce.ColdStart
@@ -144,12 +144,12 @@ func budgetReason(it *item) enforce.Reason {
 		return enforce.CoordinatorUnreachable
 	case !it.over():
 		return enforce.WithinLease
-	case it.leftOfLimit() < max(1, it.need()) && !ac.Coming && ac.knowsTerms():
-		if ac.Held > 0 && ac.mayFitSoon(it.need()) {
+	case it.leftOfLimit() < max(1, it.need()) && !bs.Coming && bs.knowsTerms():
+		if bs.Held > 0 && bs.mayFitSoon(it.need()) {
 			return enforce.QuotaHeld
 		}
 		return enforce.GlobalExhausted
-	case ac.Withheld:
+	case bs.Withheld:
 		return enforce.RegionUnreachable
 	case it.connected():
 		return enforce.LeaseEmpty
@@ -158,21 +158,21 @@ func budgetReason(it *item) enforce.Reason {
 }
 
 // mayFitSoon reports whether a need can fit once the region's refunds are booked, and running calls are settled.
-func (ac *account) mayFitSoon(need quota.Tokens) bool {
-	return ac.Returning() > 0 && ac.left()+ac.Returning() >= max(1, need)
+func (bs *budgetState) mayFitSoon(need quota.Tokens) bool {
+	return bs.Returning() > 0 && bs.left()+bs.Returning() >= max(1, need)
 }
 
 // untilLeft returns the time until a budget has need left. For a sliding window, it is the time until any usage
 // expires, which may free too little.
 func untilLeft(it *item, need quota.Tokens) time.Duration {
-	switch ac := it.account; {
-	case ac.mayFitSoon(need):
+	switch bs := it.budgetState; {
+	case bs.mayFitSoon(need):
 		return retryGuess
 	case it.limit.Algorithm == rules.FixedWindow:
 		return it.untilRenewal(need)
-	case it.limit.Window > 0 && ac.Next > 0:
-		return ac.Next.Duration()
-	case it.limit.Window > 0 && ac.Lasts > 0: // some usage has expired since the hint
+	case it.limit.Window > 0 && bs.Next > 0:
+		return bs.Next.Duration()
+	case it.limit.Window > 0 && bs.Lasts > 0: // some usage has expired since the hint
 		return retryGuess
 	case it.limit.Window == 0:
 		if wait, ok := it.limit.TimeTo(it.leftOfLimit(), max(need, it.limit.Cost(quota.Token))); ok {
@@ -193,7 +193,7 @@ const sameEndWithin = 60 * quota.Second
 func (it *item) untilRenewal(need quota.Tokens) time.Duration {
 	switch {
 	case it.hasHintOfEarlierPeriod():
-		return it.account.Lasts.Duration()
+		return it.budgetState.Lasts.Duration()
 	case it.mayBeDeniedByEarlierPeriod(need):
 		return retryGuess
 	}
@@ -202,30 +202,30 @@ func (it *item) untilRenewal(need quota.Tokens) time.Duration {
 
 // hasHintOfEarlierPeriod reports whether the booked usage expires well before the agent's period ends.
 func (it *item) hasHintOfEarlierPeriod() bool {
-	lasts := it.account.Lasts
+	lasts := it.budgetState.Lasts
 	return lasts > 0 && lasts < it.left-sameEndWithin
 }
 
 // mayBeDeniedByEarlierPeriod reports whether a denial rests on usage that has no expiry, and may predate the agent's
 // period.
 func (it *item) mayBeDeniedByEarlierPeriod(need quota.Tokens) bool {
-	ac := it.account
-	if ac.Terms.Period == it.window { // the books have named this period
+	bs := it.budgetState
+	if bs.Terms.Period == it.window { // the books have named this period
 		return false
 	}
-	start := max(it.window.Start, ac.Terms.Period.End)
-	unbooked := ac.Allowance - ac.Room
-	if restsOnUnbooked := ac.left()+unbooked >= max(1, need); restsOnUnbooked {
+	start := max(it.window.Start, bs.Terms.Period.End)
+	unbooked := bs.Allowance - bs.Room
+	if restsOnUnbooked := bs.left()+unbooked >= max(1, need); restsOnUnbooked {
 		return it.mayPredate(start, 0)
 	}
-	neverExpires := ac.Lasts > 2*it.window.Length() // the hint of a customer with a negative balance
-	return neverExpires && it.mayPredate(start, ac.Age)
+	neverExpires := bs.Lasts > 2*it.window.Length() // the hint of a customer with a negative balance
+	return neverExpires && it.mayPredate(start, bs.Age)
 }
 
 // mayPredate reports whether the books may not have reached the time start, age ago.
 func (it *item) mayPredate(start, age quota.Micros) bool {
-	if it.account.CaughtUpTo == 0 {
+	if it.budgetState.CaughtUpTo == 0 {
 		return !it.connected()
 	}
-	return it.account.CaughtUpTo-age < start
+	return it.budgetState.CaughtUpTo-age < start
 }

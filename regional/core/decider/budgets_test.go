@@ -49,7 +49,7 @@ type budgetWorld struct {
 
 func newBudgetWorld(t *testing.T) *budgetWorld {
 	return newBudgetWorldWith(t, func(w *budgetWorld, c *Config) {
-		c.Clerk = w.reporter
+		c.Reporter = w.reporter
 		c.Store = jointStore{c.Store, w}
 	})
 }

@@ -31,7 +31,7 @@ func (t *task) askCache(s *step, q *cache.Query) cache.Answer {
 	}
 	for i, outcome := range spent {
 		if b := &s.budgets[i]; outcome != nil {
-			b.verdict = b.item.account.recordOutcome(*outcome, 0)
+			b.verdict = b.item.budgetState.recordOutcome(*outcome, 0)
 		}
 	}
 	return cache.Denied
@@ -46,7 +46,7 @@ func (t *task) updateCache(s *step, q *cache.Query, res *enforce.TakeResult, ans
 			spent := b.isSpent()
 			t.e.cache.Combine(&q.Checked, &b.ask, spent)
 			if spent {
-				t.e.cache.KeepBudget(q, b.ask.Key, b.need(), b.item.account.Outcome)
+				t.e.cache.KeepBudget(q, b.ask.Key, b.need(), b.item.budgetState.Outcome)
 			}
 		}
 	}

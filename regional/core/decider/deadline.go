@@ -143,7 +143,7 @@ func (it *item) mustNotFailOpen() bool {
 // isKnownToDeny reports whether the in-memory fallback would deny an item however much time its caller had.
 func (t *task) isKnownToDeny(b outage.Buckets, it *item) bool {
 	if it.budget {
-		o := t.e.cfg.Clerk.Alone(b.Now, []usage.Check{it.account.check(it.question, 0)}, false)[0]
+		o := t.e.cfg.Reporter.TakeInMemory(b.Now, []usage.Check{it.budgetState.check(it.question, 0)}, false)[0]
 		return !o.Fits && (!o.Coming || it.need() > it.limit.Burst)
 	}
 	policy := t.policyFor(it)

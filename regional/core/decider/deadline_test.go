@@ -139,7 +139,7 @@ func TestABudgetWaitsAsLongAsARateLimitIfItsCallerAllows(t *testing.T) {
 		w := &remoteWorld{}
 		newBudgetWorldWith(t, func(b *budgetWorld, c *Config) {
 			w.configure(c)
-			c.Clerk = b.reporter
+			c.Reporter = b.reporter
 			c.Store = jointStore{c.Store, b}
 		})
 		w.sync(1)

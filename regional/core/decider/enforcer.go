@@ -25,9 +25,9 @@ import (
 type Config struct {
 	Store  enforce.Store
 	Demand Demand // may be nil
-	// Clerk serves limits of a day or more, if the rules come from a cluster that has budgets. Without it, leases
+	// Reporter serves limits of a day or more, if the rules come from a cluster that has budgets. Without it, leases
 	// serve these limits.
-	Clerk Reporter
+	Reporter Reporter
 	// Denied is called, besides Demand, with each cost that a budget denies. It must not block, and may be nil.
 	Denied func(k quota.Key, cost quota.Tokens)
 	// Decided is called with what a request has taken of a rate limit, or was denied, and with each cost that can never
@@ -156,8 +156,8 @@ type Enforcer struct {
 	deniedRefunds denied.Refunds
 
 	// What is admitted of local-first rates.
-	tally    uses.Counter
-	reporter uses.Reporter
+	useCounter  uses.Counter
+	useReporter uses.Reporter
 
 	refreshing chan struct{} // holds a token while a refresh runs
 	refreshed  atomic.Int64  // when a refresh last changed nothing, 0 for never
@@ -193,7 +193,7 @@ func New(cfg Config) *Enforcer {
 		refreshing: make(chan struct{}, 1),
 	}
 	e.remote = newRemote(e, cfg.Remote)
-	e.reporter.Counter = &e.tally
+	e.useReporter.Counter = &e.useCounter
 	if cfg.Copies {
 		e.cache = new(cache.Cache)
 	}

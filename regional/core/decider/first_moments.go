@@ -52,7 +52,9 @@ func (t *task) waitForRefill() bool {
 }
 
 // awaitsAllowance reports whether an item is a budget whose allowance the agent is about to read from the coordinators.
-func awaitsAllowance(it *item) bool { return it.budget && it.account.Alone && it.account.Coming }
+func awaitsAllowance(it *item) bool {
+	return it.budget && it.budgetState.FromMemory && it.budgetState.Coming
+}
 
 // patience returns how much longer a request may wait for its last take.
 func (t *task) patience() time.Duration {

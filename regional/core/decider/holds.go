@@ -67,7 +67,7 @@ func (t *task) holdUntil(l *rules.Limit) quota.Micros {
 // may be ahead of the agent's. A hold must not be that much shorter, or its quota is spent again while the call runs.
 func (t *task) holdsBegin() quota.Micros {
 	if t.heldSince == 0 {
-		ahead := t.e.cfg.Clerk.BooksTime(quota.MicrosOf(t.now), t.plan.plannedAt) - t.plan.plannedAt
+		ahead := t.e.cfg.Reporter.BooksTime(quota.MicrosOf(t.now), t.plan.plannedAt) - t.plan.plannedAt
 		t.heldSince = t.plan.plannedAt + max(0, min(ahead, usage.ClockSlack))
 	}
 	return t.heldSince
@@ -192,11 +192,11 @@ func (t *task) showFinalCosts() {
 		if it.hold.role != releasesHold {
 			continue
 		}
-		it.account.Used -= it.account.Releasing
+		it.budgetState.Used -= it.budgetState.Releasing
 		for _, final := range t.meters {
 			if final.hold.role == chargesFinalCost && final.ask.Key == it.ask.Key {
-				it.account.Used += final.ask.Cost
-				it.account.Room -= final.ask.Cost
+				it.budgetState.Used += final.ask.Cost
+				it.budgetState.Room -= final.ask.Cost
 			}
 		}
 	}

@@ -33,8 +33,8 @@ func (e *Enforcer) recordUsage(now time.Duration, l *rules.Limit, a *bucket.Ask,
 		return
 	}
 	fullAt := now + min(v.Full, bucket.MaxPeriod).Duration()
-	crowded := e.tally.Add(now, uses.Use{Key: a.Key, Limit: l.Capacity, Tokens: tokens, Requests: 1, FullAt: fullAt})
-	if crowded {
+	use := uses.Use{Key: a.Key, Limit: l.Capacity, Tokens: tokens, Requests: 1, FullAt: fullAt}
+	if crowded := e.useCounter.Add(now, use); crowded {
 		e.cfg.Wake()
 	}
 }
@@ -52,13 +52,13 @@ func (t *task) recordStepUsage(s *step, verdicts []bucket.Verdict) {
 
 // UseDue returns how long the next ReportUse may wait. ok is false if there is nothing to report.
 func (e *Enforcer) UseDue(now time.Duration) (wait time.Duration, ok bool) {
-	return e.reporter.Due(now)
+	return e.useReporter.Due(now)
 }
 
 // ReportUse adds the usage of local-first rate limits since the last sync to the next one.
 func (e *Enforcer) ReportUse(now time.Duration, req *quota.SyncRequest) {
-	req.Use = e.reporter.Report(now)
-	req.Uncounted = e.reporter.UncountedShare(now)
+	req.Use = e.useReporter.Report(now)
+	req.Uncounted = e.useReporter.UncountedShare(now)
 }
 
 // HearUse applies the leader's answer to the last ReportUse: it caps the buckets of keys that other regions have used.
@@ -68,7 +68,7 @@ func (e *Enforcer) ReportUse(now time.Duration, req *quota.SyncRequest) {
 // An error gets no retry. The next answer about a key includes the same usage, and a lost refund only waits for the
 // refill.
 func (e *Enforcer) HearUse(ctx context.Context, now time.Duration, a *quota.UseAnswer, sent bucket.State) error {
-	ceilings := e.reporter.Receive(now, a)
+	ceilings := e.useReporter.Receive(now, a)
 	adoption := e.Adoption()
 	if adoption == nil || adoption.Incarnation != sent.Incarnation {
 		return nil
@@ -102,4 +102,4 @@ func (e *Enforcer) HearUseWithoutStore(now time.Duration, a *quota.UseAnswer, se
 
 // UseCounts returns how many requests under local-first rate limits the leader has counted globally, and how many were
 // counted only in this region, because their report was dropped or lost.
-func (e *Enforcer) UseCounts() (counted, uncounted int64) { return e.tally.Counts() }
+func (e *Enforcer) UseCounts() (counted, uncounted int64) { return e.useCounter.Counts() }

@@ -61,8 +61,8 @@ func (t *task) look(ctx context.Context) error {
 			continue
 		}
 		if s.addProbe(it); it.budget {
-			it.account.chosen = 0 // a question about another plan does not put the customer on it
-			it.account.plan = 0
+			it.budgetState.chosen = 0 // a question about another plan does not put the customer on it
+			it.budgetState.plan = 0
 		}
 	}
 	res, err := t.send(ctx, &s)
@@ -107,8 +107,8 @@ func (t *task) lookAtPrefetched(b basis) {
 // lookAtRefusal notes if an unreachable region holds what a budget lacks. A real request would then not ask for more.
 func (t *task) lookAtRefusal(it *item) {
 	if it.budget {
-		ac := it.account
-		ac.Withheld = t.e.cfg.Clerk.Withholds(quota.MicrosOf(t.now), ac.check(it.question, 0), ac.Verdict)
+		bs := it.budgetState
+		bs.Withheld = t.e.cfg.Reporter.Withholds(quota.MicrosOf(t.now), bs.check(it.question, 0), bs.Verdict)
 	}
 }
 
@@ -125,20 +125,20 @@ func (t *task) lookLocally() {
 	})
 }
 
-// LookAtBudget returns what the region knows of a budget, and charges nothing. It needs Config.Clerk.
+// LookAtBudget returns what the region knows of a budget, and charges nothing. It needs Config.Reporter.
 // ok is false if the store is away.
 func (e *Enforcer) LookAtBudget(
 	ctx context.Context, now time.Duration, l *rules.Limit, k quota.Key,
 ) (v usage.Verdict, ok bool) {
-	ac := &account{limit: l}
+	bs := &budgetState{limit: l}
 	if l.InFixedWindows() && e.cfg.Wall != nil {
-		ac.notePeriod(l.WindowAt(e.cfg.Wall()))
+		bs.notePeriod(l.WindowAt(e.cfg.Wall()))
 	}
 	probe := question{ask: bucket.Ask{Key: k}}
 	if l.IsMeter() {
 		probe.treatment = usage.Metered
 	}
-	all, ok := e.cfg.Clerk.Take(ctx, quota.MicrosOf(now), []usage.Check{ac.check(&probe, 0)})
+	all, ok := e.cfg.Reporter.Take(ctx, quota.MicrosOf(now), []usage.Check{bs.check(&probe, 0)})
 	if !ok {
 		return v, false
 	}

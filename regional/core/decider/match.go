@@ -168,7 +168,7 @@ func cost(req *enforce.Request, i int) quota.Tokens {
 
 // isBudget reports whether a limit is enforced as a budget. In a cluster without budgets, all limits use leases.
 func (m *matcher) isBudget(l *rules.Limit) bool {
-	return m.snap.Budgets && m.e.cfg.Clerk != nil && l.IsBudget()
+	return m.snap.Budgets && m.e.cfg.Reporter != nil && l.IsBudget()
 }
 
 // add adds the cost of the descriptor with an index to the claims of its keys.

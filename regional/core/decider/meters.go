@@ -17,7 +17,7 @@ import (
 
 // addMeters adds a claim for each meter of a descriptor's rule.
 func (m *matcher) addMeters(d *planned, index int) {
-	if !m.snap.Budgets || m.e.cfg.Clerk == nil {
+	if !m.snap.Budgets || m.e.cfg.Reporter == nil {
 		return
 	}
 	for i := range d.rule.Limits {
@@ -102,7 +102,7 @@ func (t *task) carryMeters(g *group) {
 
 // reportPlan names the plan of a request that adds nothing to a meter. Its cost may follow, and will choose no plan.
 func (t *task) reportPlan(it *item) {
-	if ac := it.account; ac.plan != 0 {
-		t.e.cfg.Clerk.ReportPlan(quota.MicrosOf(t.now), ac.check(it.question, 0))
+	if bs := it.budgetState; bs.plan != 0 {
+		t.e.cfg.Reporter.ReportPlan(quota.MicrosOf(t.now), bs.check(it.question, 0))
 	}
 }

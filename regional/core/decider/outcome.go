@@ -71,9 +71,9 @@ type item struct {
 	// question is normally the plan's. A stage may substitute a variant: an overdraft, or one with the customer's
 	// custom limit.
 	*question
-	planned *question // the plan's
-	count   *count
-	account *account // nil for a rate limit
+	planned     *question // the plan's
+	count       *count
+	budgetState *budgetState // nil for a rate limit
 
 	state      state
 	lateBy     time.Duration      // by how much its delay is too long, if it is tooLate
@@ -148,7 +148,7 @@ func (o *outcome) reset(p *plan) {
 			it.question, it.planned, it.count = q, q, c
 			*items = append(*items, it)
 			if q.budget {
-				it.account = accountOf(q, o.items[:c.first+j])
+				it.budgetState = budgetStateOf(q, o.items[:c.first+j])
 			}
 		}
 	}

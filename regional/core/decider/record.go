@@ -59,8 +59,8 @@ func (t *task) forfeitOf(it *item) (q question, isDue bool) {
 	q.ask.Settle = true
 	q.treatment = usage.Capped
 	q.hold.until = usage.Forfeit
-	isSpared := it.limit.Prepaid() || it.account.Terms.Balance > 0 || !t.e.connected(t.snap.now())
-	isUsedUp := it.basis != unasked && it.account.left() <= 0
+	isSpared := it.limit.Prepaid() || it.budgetState.Terms.Balance > 0 || !t.e.connected(t.snap.now())
+	isUsedUp := it.basis != unasked && it.budgetState.left() <= 0
 	return q, !isSpared && !isUsedUp
 }
 
@@ -82,7 +82,7 @@ func (t *task) serves(it *item) bool {
 	return isAdmitted && !t.isCheckOnly() && !t.isSkipped(it)
 }
 
-func (it *item) isShadowBudget() bool { return it.budget && it.account.shadow }
+func (it *item) isShadowBudget() bool { return it.budget && it.budgetState.shadow }
 
 // charge is an unconditional charge of an item.
 type charge struct {
@@ -101,7 +101,7 @@ func (t *task) dueCharges(ctx context.Context) (all []charge) {
 		}
 		c := charge{item: it, question: q}
 		if it.budget {
-			c.before = it.account.Outcome
+			c.before = it.budgetState.Outcome
 		}
 		all = append(all, c)
 	}
@@ -134,7 +134,7 @@ func (t *task) recordInStore(ctx context.Context) (ok bool) {
 	for i := range due {
 		c, v := &due[i], &res.Verdicts[i]
 		if c.budget {
-			t.keepUncharged(c.item.account, &c.question, v)
+			t.keepUncharged(c.item.budgetState, &c.question, v)
 		} else {
 			observeCharge(&t.e.cfg, &item{question: &c.question, v: *v, answeredAt: res.Now, waited: c.item.waited}, nil)
 		}
@@ -168,7 +168,7 @@ func (t *task) recordInMemory(ctx context.Context) {
 		switch it := c.item; {
 		case c.isForfeit(): // as in a partition, the customer may be below their limits
 		case it.budget:
-			v := t.chargeBudgetInMemory(it.account, &c.question)
+			v := t.chargeBudgetInMemory(it.budgetState, &c.question)
 			t.showCharge(&c, &v)
 		case !it.count.rule.Shadow:
 			late := *it
@@ -180,8 +180,8 @@ func (t *task) recordInMemory(ctx context.Context) {
 	}
 }
 
-func (t *task) chargeBudgetInMemory(ac *account, q *question) bucket.Verdict {
-	return ac.decideLocally(t.e.cfg.Clerk, quota.MicrosOf(t.now), q, rules.OnStoreFailureLocal, true)
+func (t *task) chargeBudgetInMemory(bs *budgetState, q *question) bucket.Verdict {
+	return bs.decideLocally(t.e.cfg.Reporter, quota.MicrosOf(t.now), q, rules.OnStoreFailureLocal, true)
 }
 
 // completeCharges finishes the budgets that need no further charge.
@@ -192,7 +192,7 @@ func (t *task) completeCharges() {
 		case it.count.meter && it.ask.Cost == 0:
 			t.reportPlan(it)
 		case it.count.charged:
-			t.keepUncharged(it.account, it.question, &it.v)
+			t.keepUncharged(it.budgetState, it.question, &it.v)
 		case t.req.Reserves && it.ask.Cost == 0 && it.isShadowBudget() && it.count.early != enforce.UnknownRegion:
 			it.count.billed = t.serves(it) // the reservation must name the account for its settlement
 		}
@@ -201,9 +201,9 @@ func (t *task) completeCharges() {
 
 // keepUncharged charges in memory what the store has skipped of a budget's cost or refund, because the key's shard has
 // no allowances yet, or too many unreported keys. v is the store's verdict, and becomes that of the fallback.
-func (t *task) keepUncharged(ac *account, q *question, v *bucket.Verdict) {
+func (t *task) keepUncharged(bs *budgetState, q *question, v *bucket.Verdict) {
 	mayBeCapped := q.ask.Cost > 0 && q.treatment == usage.Capped
-	if v.Uncharged == 0 || ac.Alone || mayBeCapped {
+	if v.Uncharged == 0 || bs.FromMemory || mayBeCapped {
 		return
 	}
 	rest := *q
@@ -211,7 +211,7 @@ func (t *task) keepUncharged(ac *account, q *question, v *bucket.Verdict) {
 	if q.ask.Cost < 0 {
 		rest.ask.Cost = -v.Uncharged
 	}
-	*v = t.chargeBudgetInMemory(ac, &rest)
+	*v = t.chargeBudgetInMemory(bs, &rest)
 }
 
 // showCharge updates the outcome of an item, so that the response keeps the reason of the decision, and shows what is
@@ -223,9 +223,9 @@ func (t *task) showCharge(c *charge, v *bucket.Verdict) {
 		it.count.billed = t.serves(it)
 	case it.budget:
 		charged := c.ask.Cost - v.Uncharged
-		it.account.Outcome = c.before
-		it.account.Used += charged
-		it.account.Room -= charged
+		it.budgetState.Outcome = c.before
+		it.budgetState.Used += charged
+		it.budgetState.Room -= charged
 		if !c.isForfeit() {
 			it.v.Uncharged = v.Uncharged
 			t.chargedDenied = true

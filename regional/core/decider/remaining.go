@@ -101,7 +101,7 @@ func (o *elsewhere) set(now time.Duration, it *item) {
 // leftOfLimit returns what is left of the whole limit, as far as this region knows.
 func (it *item) leftOfLimit() quota.Tokens {
 	if it.budget {
-		return it.account.left()
+		return it.budgetState.left()
 	}
 	return min(it.v.Level+it.elsewhere, it.limit.Burst)
 }

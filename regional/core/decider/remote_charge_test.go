@@ -299,7 +299,7 @@ func TestALostPaymentCostsNoBudget(t *testing.T) {
 		w := &remoteWorld{}
 		budgets := newBudgetWorldWith(t, func(b *budgetWorld, c *Config) {
 			w.configure(c)
-			c.Clerk = b.reporter
+			c.Reporter = b.reporter
 			c.Store = jointStore{c.Store, b}
 		})
 		wantUsed := func(want int64) {

@@ -18,7 +18,7 @@ import (
 // newRetryWorld returns the only region of a cluster with some rules, whose buckets are full.
 func newRetryWorld(t *testing.T, doc string, cached bool) *budgetWorld {
 	w := newBudgetWorldWith(t, func(w *budgetWorld, c *Config) {
-		c.Clerk = w.reporter
+		c.Reporter = w.reporter
 		c.Store = jointStore{c.Store, w}
 		c.Copies = cached
 	})

@@ -106,13 +106,13 @@ func (t *task) sendMarked(ctx context.Context, s *step, mark enforce.Mark) (enfo
 	for i := range s.budgets {
 		b := &s.budgets[i]
 		b.policy = policyOf(&b.ask, isPartitioned && b.ask.Mode == bucket.ModeAllow, false)
-		take.Budgets[i] = b.item.account.check(&b.question, b.policy)
+		take.Budgets[i] = b.item.budgetState.check(&b.question, b.policy)
 		take.Budgets[i].Purpose = usage.Settlement // its mark survives a failover, so its costs need a write ID
 	}
 	res, outcomes, err := t.e.callWithReporter(ctx, quota.MicrosOf(t.now), take)
 	for i := range outcomes {
 		b := &s.budgets[i]
-		b.verdict = b.item.account.recordOutcome(outcomes[i], b.policy)
+		b.verdict = b.item.budgetState.recordOutcome(outcomes[i], b.policy)
 	}
 	return res, err
 }

@@ -85,21 +85,22 @@ func (p *plan) declaresSpentCost() bool {
 	return false
 }
 
-// followsRequest reports whether an account only records usage, so that the other limits tell whether there was any.
+// followsRequest reports whether a limit is a meter or a shadow budget. Neither denies, so its cost is spent if the
+// cost of the request's other limits is.
 func followsRequest(c *claim, q *question) bool {
 	return (c.meter || c.rule.Shadow && q.budget) && !q.limit.AsksFirst
 }
 
-// skipsCheck reports whether a cost is charged as debt in the first store call. That call then succeeds whatever is
-// left. So a cost is checked first if the request has others that a denial must leave uncharged.
+// skipsCheck reports whether the first store call charges a cost even if the limit has too little left. That saves a
+// second call, but is right only if all costs of the request are spent: a denial must leave other costs uncharged.
 func (p *plan) skipsCheck(q *question) bool { return q.onDenial == isSpent && p.reportsOnly }
 
-// denyOverdrawn denies the costs that have skipped their check, and were more than their limit had left. They stay
-// charged.
+// denyOverdrawn marks a limit as exceeded if a cost has skipped its check, and was more than the limit had left. The
+// cost stays charged: 500 with 300 left is denied, and leaves a debt of 200.
 func (t *task) denyOverdrawn() {
 	for i := range t.items {
 		it := &t.items[i]
-		if it.onDenial == isSpent && !it.limit.Settle && it.count.charged && it.ask.Settle && t.tookMoreThanTheRest(it) {
+		if it.onDenial == isSpent && !it.limit.Settle && it.count.charged && it.ask.Settle && t.exceededLimit(it) {
 			it.state, it.v.Retry = overdrawn, 1
 			if wait, ok := it.v.Capacity.TimeTo(it.v.Level, 1); ok {
 				it.v.Retry = max(1, wait)
@@ -108,9 +109,9 @@ func (t *task) denyOverdrawn() {
 	}
 }
 
-// tookMoreThanTheRest reports whether a cost that was settled was more than its limit had left. For a rate limit
-// that is the region's bucket, unless the request has said that it needs no admission.
-func (t *task) tookMoreThanTheRest(it *item) bool {
+// exceededLimit reports whether an unchecked cost was more than its limit had left. A rate limit goes by the region's
+// bucket, as a check would. Under ConsumeOnly it goes by the whole limit, because nothing waits for the answer.
+func (t *task) exceededLimit(it *item) bool {
 	left := it.v.Level
 	if it.budget || t.req.Mode == enforce.ConsumeOnly {
 		left = it.leftOfLimit()

@@ -146,7 +146,7 @@ func (e *Enforcer) callStore(ctx context.Context, t enforce.Take) (enforce.TakeR
 func (e *Enforcer) callWithReporter(
 	ctx context.Context, now quota.Micros, t enforce.Take,
 ) (enforce.TakeResult, []allowance.Outcome, error) {
-	reporter := e.cfg.Clerk
+	reporter := e.cfg.Reporter
 	reporter.Prepare(now, t.Budgets)
 	res, err := e.callStore(ctx, t)
 	for _, stray := range res.Strays {
@@ -159,7 +159,7 @@ func (e *Enforcer) callWithReporter(
 	outcomes := reporter.Follow(now, t.Budgets, res.Budgets, res.Admitted)
 	for i := range outcomes {
 		if res.Admitted && outcomes[i].NeedsMemory { // an empty store has skipped this late cost: keep it in memory
-			outcomes[i] = reporter.Alone(now, t.Budgets[i:i+1], true)[0]
+			outcomes[i] = reporter.TakeInMemory(now, t.Budgets[i:i+1], true)[0]
 		}
 	}
 	return res, outcomes, nil

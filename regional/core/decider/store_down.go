@@ -54,13 +54,14 @@ func (e *Enforcer) Away() (known quota.Asleep, config uint64, ok bool) {
 	return known, config, true
 }
 
-// Alone reports whether other agents of the region reach the store, and this one does not. now is the monotonic clock.
-func (e *Enforcer) Alone(now time.Duration) bool { return e.outage.Isolated(now) }
+// IsIsolated reports whether other agents of the region reach the store, and this one does not. now is the monotonic
+// clock.
+func (e *Enforcer) IsIsolated(now time.Duration) bool { return e.outage.Isolated(now) }
 
-// SessionLife is for how long others must renew the region's session before an agent is Alone.
+// SessionLife is for how long others must renew the region's session before an agent is isolated.
 const SessionLife = outage.SessionLife
 
-// Fenced says, after Lost, that they have done so in another store. The agent is Alone while that session lasts.
+// Fenced says, after Lost, that they have done so in another store. The agent is isolated while that session lasts.
 func (e *Enforcer) Fenced() { e.outage.Fenced() }
 
 // SetAsleep tells the enforcer what the coordinator has answered to the last call of Away. It ignores the answer if that call

@@ -170,7 +170,7 @@ func (t *task) isBounded(it *item) bool { return t.onStoreFailure(it) == rules.O
 // judgeLocally checks an item under a policy, and charges nothing.
 func (t *task) judgeLocally(b outage.Buckets, it *item, policy rules.OnStoreFailure) bucket.Verdict {
 	if it.budget {
-		return it.account.decideLocally(t.e.cfg.Clerk, b.Now, it.question, policy, false)
+		return it.budgetState.decideLocally(t.e.cfg.Reporter, b.Now, it.question, policy, false)
 	}
 	switch policy {
 	case rules.OnStoreFailureLocalFull:
@@ -189,7 +189,7 @@ func (t *task) chargeLocally(b outage.Buckets, it *item) {
 	case it.isUnpaid:
 		t.admitUnpaid(b, it)
 	case it.budget:
-		it.v = it.account.decideLocally(t.e.cfg.Clerk, b.Now, it.question, policy, true)
+		it.v = it.budgetState.decideLocally(t.e.cfg.Reporter, b.Now, it.question, policy, true)
 	case policy == rules.OnStoreFailureLocalFull:
 		t.chargeLocalFull(b, it)
 	case policy == rules.OnStoreFailureBounded:

@@ -338,7 +338,7 @@ func TestAnAgentThatAloneHasLostTheStoreAdmitsNothing(t *testing.T) {
 		{"the session is over, so nobody reaches it", 60 * time.Second, func() { w.tell(0, 0, false); w.e.Lost(w.now, 0) }, "b", 0},
 		{"its share again, from then on", 61 * time.Second, nil, "b", 10},
 	})
-	if w.e.Alone(w.now) {
+	if w.e.IsIsolated(w.now) {
 		t.Error("still alone")
 	}
 }

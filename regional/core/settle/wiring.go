@@ -32,12 +32,14 @@ func AgentConfig(agent string, e *decider.Enforcer, reporter *allowance.Reporter
 	if reporter == nil {
 		return cfg
 	}
+	// The rest concerns budgets. A settlement that Redis cannot take is handed over to the coordinators.
 	cfg.Resolve = func(ctx context.Context, s allowance.Stray) (bool, error) {
 		return reporter.ResolveMarked(ctx, quota.MicrosOf(now()), s)
 	}
 	cfg.Release = reporter.ReleaseMarked
 	cfg.CreditRefund = reporter.CreditRefund
-	cfg.MayHandOver = func() bool { return e.InForce() != nil && reporter.Unkept() == 0 }
+	// One handover at a time: the next waits until the coordinators have acknowledged the last.
+	cfg.MayHandOver = func() bool { return e.InForce() != nil && reporter.Unacknowledged() == 0 }
 	cfg.MayCopy = func() bool { return e.InForce() != nil }
 	cfg.HandOver = reporter.Defer
 	cfg.Finished = reporter.Finished

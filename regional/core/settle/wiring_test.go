@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/regional/enforce"
 )
 
-// Rules and offers reach a new agent on separate streams, so an offer can come first.
+// The leader offers deferred settlements to a new agent on another stream than the rules, so an offer can arrive first.
 func TestAnOfferBeforeTheRulesLosesNoSettlement(t *testing.T) {
 	r := newRegion(1)
 	r.loses = 1

@@ -7,11 +7,15 @@ import (
 	"github.com/quorate/quorate/coordinator/quota"
 )
 
-// carryEvery is how long a remote charge or its result waits at most, while the loop waits for the store.
+// The sync loop sends remote charges to the leader, and delivers their results. It also calls the store, and blocks
+// while Redis hangs, which is when requests depend on remote charges. So during a slow store call, a second goroutine
+// does that part of the loop's work.
+
+// carryEvery is how soon that goroutine starts, and how often it polls.
 const carryEvery = 10 * time.Millisecond
 
-// withStoreTimeout is context.WithTimeout for a store call of the loop. If the call is slow, another goroutine carries
-// the remote charges until cancel, which must be called exactly once. It waits for that goroutine.
+// withStoreTimeout is context.WithTimeout for a store call of the loop. If the call is slow, it starts the second
+// goroutine. cancel stops that and waits for it, and must be called exactly once.
 func (u *Uplink) withStoreTimeout(ctx context.Context, d time.Duration) (_ context.Context, cancel context.CancelFunc) {
 	ctx, endCall := context.WithTimeout(ctx, d)
 	done := make(chan struct{})
@@ -27,7 +31,7 @@ func (u *Uplink) withStoreTimeout(ctx context.Context, d time.Duration) (_ conte
 	}
 }
 
-// carryCharges carries remote charges and their results until ctx ends.
+// carryCharges sends remote charges and delivers their results until ctx ends.
 func (u *Uplink) carryCharges(ctx context.Context) {
 	link := u.leader.link
 	for link != nil && ctx.Err() == nil {
@@ -36,7 +40,8 @@ func (u *Uplink) carryCharges(ctx context.Context) {
 	}
 }
 
-// takeResults removes the results of remote charges from the messages that wait.
+// takeResults removes the results of remote charges from the leader's queued messages, and leaves the rest for the
+// loop.
 func (l *link) takeResults() (all []quota.ChargeResult) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

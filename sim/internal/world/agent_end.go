@@ -120,7 +120,7 @@ func (a *agent) exit() {
 	booked := a.serving == 0
 	if a.rounds != nil {
 		owed, strays := a.rounds.owedBesidesCopies()
-		booked = booked && len(owed)+strays+a.rounds.settler.Waiting()+a.rounds.reporter.Unkept() == 0
+		booked = booked && len(owed)+strays+a.rounds.settler.Waiting()+a.rounds.reporter.Unacknowledged() == 0
 	}
 	w.note("agent %s leaves%s", a.name, only(!booked, " before all is booked"))
 	if a.rounds != nil && len(a.rounds.reporter.Unconfirmed()) > 0 {

@@ -81,10 +81,10 @@ func (c reporter) Follow(
 	return all
 }
 
-func (c reporter) Alone(_ quota.Micros, asks []usage.Check, charge bool) []allowance.Outcome {
+func (c reporter) TakeInMemory(_ quota.Micros, asks []usage.Check, charge bool) []allowance.Outcome {
 	r := c.r
 	a := c.r.a
-	all := r.reporter.Alone(r.now(), asks, charge)
+	all := r.reporter.TakeInMemory(r.now(), asks, charge)
 	charged := charge && !slices.ContainsFunc(all, func(o allowance.Outcome) bool { return !o.Fits })
 	for i, ask := range asks {
 		a.traceVerdict("the fallback", charged, &ask, &all[i].Verdict)

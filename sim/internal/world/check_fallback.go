@@ -40,7 +40,7 @@ func (r *rounds) checkFallback(a *usage.Check, v *usage.Verdict) {
 		w.tolerances.Apply(tolerance.WithoutStore, a.Key)
 		w.observer.MayRespend([]usage.Entry{a.Entry(by.Excused)})
 	}
-	region.lines.seen.TookAlone(by, a, v)
+	region.lines.seen.TookInMemory(by, a, v)
 }
 
 // noteLeftToMemory records the amounts of an unanswered settlement that the store has run, but has not counted. The

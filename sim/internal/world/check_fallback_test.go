@@ -97,7 +97,7 @@ descriptors:
 
 		// The look has passed a need that no agent's part covers. The charge itself is unchecked.
 		r.judged[charge.Key] = judgement{caller: w.callerNow(), at: r.now(), need: charge.Limit}
-		reporter{r}.Alone(0, []usage.Check{charge}, true)
+		reporter{r}.TakeInMemory(0, []usage.Check{charge}, true)
 		if have := broken(w); have != tt.wantBroken {
 			t.Errorf("shadow mode %t: have %q broken, want %q", tt.isShadow, have, tt.wantBroken)
 		}

@@ -119,9 +119,9 @@ func TestChargesThatOthersHaveBookedDenyNothingInAnOutage(t *testing.T) {
 			f.us.outage(60*quota.Second, false)
 			for _, a := range f.us.agents {
 				asks := []usage.Check{f.ask}
-				a.rounds.reporter.Alone(a.rounds.now(), asks, false) // it asks the leader for the allowance
+				a.rounds.reporter.TakeInMemory(a.rounds.now(), asks, false) // it asks the leader for the allowance
 				f.pass(quota.Second)
-				part := a.rounds.reporter.Alone(a.rounds.now(), asks, false)[0]
+				part := a.rounds.reporter.TakeInMemory(a.rounds.now(), asks, false)[0]
 				if !part.Fits || part.Allowance-part.Room > tc.most {
 					t.Errorf("%s would admit %v of its part of %v", a.name, part.Room, part.Allowance)
 				}

@@ -316,7 +316,7 @@ func TestASpentCostIsNotTakenForTheProbeBeforeIt(t *testing.T) {
 		Key: w.keys[0].account, Need: quota.Whole(6), Limit: quota.Whole(100), Made: w.wall(), LocalFirst: true,
 		Fallback: usage.Fallback{LocalFirst: true, Standing: quota.Whole(10)},
 	}
-	if !c.Alone(0, []usage.Check{probe}, false)[0].Fits {
+	if !c.TakeInMemory(0, []usage.Check{probe}, false)[0].Fits {
 		t.Fatal("the fallback denies the probe")
 	}
 	c.Prepare(0, []usage.Check{probe})
@@ -325,7 +325,7 @@ func TestASpentCostIsNotTakenForTheProbeBeforeIt(t *testing.T) {
 	spent.Need = 0
 	spent.Cost = quota.Token
 	spent.MaxUsed = quota.MaxTokens
-	c.Alone(0, []usage.Check{spent}, true)
+	c.TakeInMemory(0, []usage.Check{spent}, true)
 	if broken(w) != "" {
 		t.Error(w.audit.violations)
 	}

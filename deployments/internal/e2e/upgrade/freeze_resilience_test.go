@@ -15,9 +15,9 @@ import (
 	"github.com/quorate/quorate/regional/redisbucket/redistest"
 )
 
-// This file has the part of the story that needs cluster version 9, of release 0.6.0.
+// This file adds a ban and lost usage to the frozen sample. Both need cluster version 9, of release 0.6.0.
 
-// frozenResilience continues frozenFailover.
+// frozenResilience has the rules that follow those of frozenFailover.
 const frozenResilience = `  - key: visitor
     rate_limit:
       unit: minute
@@ -38,8 +38,8 @@ func (s *story) hammer(t *testing.T, region, visitor string) {
 	})
 }
 
-// dropCharges restarts the Redis of a region from a snapshot with a charge that is booked since, so that the books
-// record a loss.
+// dropCharges restarts the Redis of a region from an old snapshot. The snapshot has a charge that was booked later.
+// The books cannot tell that, so they drop the charge, and record that usage may be lost.
 func (s *story) dropCharges(t *testing.T, region, who string, redis *redistest.Server) {
 	t.Helper()
 	s.pay(t, region, who, 20) // enough for the other regions to get a hint
@@ -48,7 +48,7 @@ func (s *story) dropCharges(t *testing.T, region, who string, redis *redistest.S
 	s.awaitBooks(t) // more batches, so that the snapshot cannot continue the line
 	must(t, redis.Restart(true))
 	harness.Await(t, "the export warns of dropped charges", func() error {
-		time.Sleep(time.Second) // each question is an entry
+		time.Sleep(time.Second) // each call adds a Raft entry
 		if len(s.awaitBooks(t).Usage.m.GetWarnings()) == 0 {
 			return errors.New("it does not; if the charge was booked before the snapshot, play the story again")
 		}
