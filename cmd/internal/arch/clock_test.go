@@ -29,6 +29,7 @@ var forPeople = []string{
 	"coordinator/internal/billing/usage_periods.go", "coordinator/console/customer_denials.go",
 	"coordinator/internal/billing/rate_message.go", "coordinator/console/verdict/reason.go",
 	"coordinator/console/verdict/words.go",
+	"coordinator/migration.go", "coordinator/internal/billing/customer_warnings.go", "coordinator/rules/anchor.go",
 	"coordinator/console/changes.go", "coordinator/console/why.go", "coordinator/internal/webhook/endpoint.go", "coordinator/internal/webhook/sender.go",
 }
 

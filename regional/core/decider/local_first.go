@@ -95,7 +95,7 @@ func (e *Enforcer) HearUse(ctx context.Context, now time.Duration, a *quota.UseA
 // in-memory buckets of the keys whose limit the regions together have exceeded, or two regions without their stores
 // would each admit the whole rate. Other keys keep their parts, because no refund would restore those.
 func (e *Enforcer) HearUseWithoutStore(now time.Duration, a *quota.UseAnswer, sentAt time.Duration) {
-	for _, c := range e.reporter.ReceiveDebts(now, a) {
+	for _, c := range e.useReporter.ReceiveDebts(now, a) {
 		e.outage.Denials.Note(sentAt, c.Key, &bucket.Verdict{Level: c.Level})
 	}
 }
