@@ -61,7 +61,7 @@ func TestOverageIsShownInTheStatementAndNeverAsADenial(t *testing.T) {
 		t.Errorf("a request beyond the rate limit gets %s", resp.Status)
 	}
 
-	s.expect(cli.OK, "usage org=acme", "plan pro, 100 included, 30 overage; 40 held for running calls")
+	s.expect(cli.OK, "usage org=acme", "plan pro, 100 included, 30 overage; 40 held for running calls or late usage")
 	s.expect(cli.OK, "customers get org=acme", "0; more is served as overage")
 	s.expect(cli.OK, "explain plan=pro org=acme", "Admitted: ")
 	s.expect(cli.OK, "explain plan=payg org=acme", "is used up, and the overage is served and counted")

@@ -137,7 +137,8 @@ func (l *Limit) banConflict() string {
 		return "with a budget: exhausting a budget is not abuse; " +
 			"put `ban` on a limit per second, minute or hour, next to the budget in `rate_limits`"
 	case !l.Whole && l.EnforcementConflict(EnforcementLocalFirst) != "":
-		return deniesEarly + "set `enforcement: per_region` on the limit"
+		return "with a window or `shape`, which stay strict, and so can deny a client who is below the limit; " +
+			"use a token bucket with `enforcement: local_first`, or set `enforcement: per_region` on the limit"
 	case !l.Whole:
 		return deniesEarly + "set `enforcement: local_first` or `per_region` on the limit"
 	case l.RequestsPerUnit == 0:

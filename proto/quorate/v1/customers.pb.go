@@ -1254,7 +1254,7 @@ type Customer struct {
 	// The anchor of the record like "2026-01-17", or like "2026-01-17T09:30:00" in the rule's time zone. Empty if periods
 	// begin as the rule says.
 	Anchor string `protobuf:"bytes,7,opt,name=anchor,proto3" json:"anchor,omitempty"`
-	// What top-ups have left. Late costs can take that of a prepaid budget below 0.
+	// Remaining prepaid credit. Late costs can take that of a prepaid budget below 0.
 	Balance float64 `protobuf:"fixed64,8,opt,name=balance,proto3" json:"balance,omitempty"`
 	// The limit in effect, 0 for a prepaid budget.
 	Limit float64 `protobuf:"fixed64,9,opt,name=limit,proto3" json:"limit,omitempty"`
@@ -2103,7 +2103,7 @@ type UsageRow struct {
 	Used *float64 `protobuf:"fixed64,21,opt,name=used,proto3,oneof" json:"used,omitempty"`
 	// What can still be spent, of the limit and the balance together. Absent in a closed period.
 	Left *float64 `protobuf:"fixed64,22,opt,name=left,proto3,oneof" json:"left,omitempty"`
-	// What top-ups have left. Absent in a closed period.
+	// Remaining prepaid credit. Absent in a closed period.
 	Balance *float64 `protobuf:"fixed64,23,opt,name=balance,proto3,oneof" json:"balance,omitempty"`
 	// As in Customer. Absent in a closed period.
 	Held          *float64 `protobuf:"fixed64,24,opt,name=held,proto3,oneof" json:"held,omitempty"`

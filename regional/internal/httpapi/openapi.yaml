@@ -250,7 +250,7 @@ components:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Denial"}
     BadRequest: {description: Invalid request. Nothing was charged., content: *error}
-    Forbidden: {description: "Only clients with the token or a certificate can settle, refund, and send costs for budgets.", content: *error}
+    Forbidden: {description: "The request settles, refunds, or has a cost or override for a rule that bills, but the caller has neither the client token nor a certificate.", content: *error}
     Unavailable: {description: "The agent has no rules yet, or no room to defer a settlement. Nothing was charged.", content: *error}
     Failed: {description: "504 if the caller's deadline has passed or the check was shed, 500 for an internal error.", content: *error}
 

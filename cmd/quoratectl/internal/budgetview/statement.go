@@ -66,5 +66,5 @@ func heldText(held show.Tokens) string {
 	if held == 0 {
 		return ""
 	}
-	return held.String() + " held for running calls"
+	return held.String() + " held for running calls or late usage"
 }

@@ -79,7 +79,7 @@ meanings:
   CustomerEvent.limit: The customer's limit. For a prepaid budget, it is the balance after the last top-up, but 0 in `period.ended`.
   CustomerEvent.charged: What the period has charged. For a prepaid budget, it is what is gone of `limit`, except in `period.ended`.
   CustomerEvent.from_balance: The part of `charged` that the balance has paid.
-  CustomerEvent.balance: What top-ups have left.
+  CustomerEvent.balance: Remaining prepaid credit.
   CustomerEvent.shortened: At the end of a period, true if a restore from a backup has lost a part of its usage.
   CustomerEvent.corrected: At the end of a period, the sum of `refunded` of its corrections.
   CustomerEvent.corrected_to_balance: At the end of a period, the sum of `to_balance` of its corrections.
