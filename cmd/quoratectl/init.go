@@ -14,7 +14,8 @@ import (
 	"github.com/quorate/quorate/cmd/quoratectl/internal/site"
 )
 
-const initHelp = `Writes a directory for each machine, with its settings and certificate, and others for Redis, Prometheus,
+const initHelp = "" +
+	`Writes a directory for each machine, with its settings and certificate, and others for Redis, Prometheus,
 the operator, the billing system and the applications. Then it prints what to copy and start. It only
 writes files.
 

@@ -17,7 +17,8 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
-const shadowHelp = `Turns shadow mode (dry run) on or off for a domain, within seconds and without a restart. Use it to go
+const shadowHelp = "" +
+	`Turns shadow mode (dry run) on or off for a domain, within seconds and without a restart. Use it to go
 live region by region, and as the emergency stop. Without on or off, it lists where shadow mode is on.
 
 In shadow mode, limits and bans count, but deny nobody. A block still denies, and budgets still bill.

@@ -49,7 +49,8 @@ func TestADomainGoesLiveRegionByRegion(t *testing.T) {
 	s.awaitShadowIn("ap eu us")
 	s.expectOutput("shadow", 0, "shop    all", "rollout")
 	s.expectOutput("blocks -o json", 0, `"blocks": []`)
-	s.expectOutput("explain --domain shop closed=x", 0, "but shadow mode is on", "Shadow mode is on for shop in all regions")
+	s.expectOutput("explain --domain shop closed=x", 0,
+		"but shadow mode is on", "Shadow mode is on for shop in all regions")
 	if _, out, _ := s.run("doctor"); !strings.Contains(out, "the limits of shop deny nobody in all regions") {
 		t.Errorf("doctor says:\n%s", out)
 	}

@@ -19,7 +19,8 @@ func TestAnAllowlistMustNameItsClients(t *testing.T) {
 
 		"key: user, value: ann, rate_limit: {unit: hour, requests_per_unit: 5, allowlist: true}": "needs `unlimited: true`",
 	} {
-		set, _, err := Input{}.Parse([]quota.Source{{Name: "a.yaml", Text: "domain: api\ndescriptors: [{" + descriptor + "}]"}})
+		text := "domain: api\ndescriptors: [{" + descriptor + "}]"
+		set, _, err := Input{}.Parse([]quota.Source{{Name: "a.yaml", Text: text}})
 		switch {
 		case want != "" && (err == nil || !strings.Contains(err.Error(), want)):
 			t.Errorf("%s: have %v, want %q", descriptor, err, want)

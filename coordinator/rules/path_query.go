@@ -36,7 +36,8 @@ func hasQueryOrSlash(e Entry) bool { return isPath(e.Value) && barePath(e.Value)
 
 // limitsPath reports whether the descriptor has a path, and a rate limit outside the dialect envoyproxy at or below it.
 func (n *node) limitsPath() bool {
-	return n.ignoresPathCase() && n.hasRule(func(r *Rule) bool { return r.dialect != DialectEnvoyproxy && r.hasRateLimit() })
+	return n.ignoresPathCase() &&
+		n.hasRule(func(r *Rule) bool { return r.dialect != DialectEnvoyproxy && r.hasRateLimit() })
 }
 
 func (r *Rule) hasRateLimit() bool {
@@ -58,7 +59,9 @@ func (s *Set) notePathLimits(n *node) {
 
 // mayDifferInSlash reports whether some entry may be a path of the rules with a query, or with another trailing slash.
 func (s *Set) mayDifferInSlash(entries []Entry) bool {
-	return slices.ContainsFunc(entries, func(e Entry) bool { return s.hasSlashes && isPath(e.Value) || hasQueryOrSlash(e) })
+	return slices.ContainsFunc(entries, func(e Entry) bool {
+		return s.hasSlashes && isPath(e.Value) || hasQueryOrSlash(e)
+	})
 }
 
 // rematched returns the spelling of a path under which a narrower child of n limits it, or else asSent. That is the

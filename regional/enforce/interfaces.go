@@ -85,7 +85,8 @@ type Take struct {
 	// waiting longer for a slow store.
 	Patient bool
 	// SendBy is zero unless the request has a short deadline, and may go without a decision. A take that still queues at
-	// that time would hardly be answered in time, so the store may fail it with ErrOutOfTime, and spare its server the work.
+	// that time would hardly be answered in time, so the store may fail it with ErrOutOfTime, and spare its server the
+	// work.
 	SendBy time.Time
 	// Mark is zero unless the take belongs to a settlement that counts once. The store then charges nothing if it has a
 	// mark of that name, and otherwise writes the mark in the same step as the charges. All keys must be in the mark's

@@ -91,7 +91,9 @@ func dial(t *testing.T, cfg Config) *grpc.ClientConn {
 func statusService() *grpc.ServiceDesc {
 	desc := healthpb.Health_ServiceDesc
 	desc.ServiceName = "shop.Status"
-	check := func(server any, ctx context.Context, decode func(any) error, limit grpc.UnaryServerInterceptor) (any, error) {
+	check := func(
+		server any, ctx context.Context, decode func(any) error, limit grpc.UnaryServerInterceptor,
+	) (any, error) {
 		asStatus := func(ctx context.Context, req any, _ *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {
 			return limit(ctx, req, &grpc.UnaryServerInfo{FullMethod: "/shop.Status/Check"}, next)
 		}

@@ -114,8 +114,8 @@ func (s *Store) send(ctx context.Context, t *enforce.Take, timeout, more time.Du
 	return a
 }
 
-// isSentWithin waits some time for a request's answer, and reports whether a flush has taken the request by then. If not,
-// none will.
+// isSentWithin waits some time for a request's answer, and reports whether a flush has taken the request by then. If
+// not, none will.
 func (w *waiter) isSentWithin(ctx context.Context, wait time.Duration) bool {
 	w.budget.Reset(wait)
 	select {

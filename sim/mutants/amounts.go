@@ -7,7 +7,8 @@ var amountMutants = []Mutant{{
 	Edits: []Edit{{
 		File: "regional/core/allowance/lines.go",
 		Old:  "case a.IsUnchecked() && a.Treatment == usage.Capped:\n",
-		New:  "case a.IsUnchecked():\nif a.Treatment != usage.Capped {\ncopied := *a\na = &copied\na.MaxUsed = quota.MaxTokens\n}\n",
+		New: "case a.IsUnchecked():\nif a.Treatment != usage.Capped {\n" +
+			"copied := *a\na = &copied\na.MaxUsed = quota.MaxTokens\n}\n",
 	}},
 }, {
 	Name:   "full-entry-drops-costs",

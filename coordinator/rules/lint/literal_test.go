@@ -21,16 +21,17 @@ func parseDescriptors(t testing.TB, descriptors string) *rules.Set {
 
 func TestAValueThatMatchesNothingGetsAWarning(t *testing.T) {
 	for entry, want := range map[string]string{
-		`path=/v2/.*`:                            "a regular expression, but is matched literally; use `value: \"/v2/*\"`",
-		`path=/v2.*`:                             `"/v2*"`,
-		`path=^/sign-?in$`:                       `"/signin", "/sign-in"`,
-		`path=/orders/\d+/items`:                 `"/orders/*/items"`,
-		`path=/orders/[0-9a-f]{8}`:               `"/orders/*"`,
-		`path=~* ^/(cart|pay)/`:                  `"/cart/", "/pay/"`,
-		`agent=(?i).*crawler.*`:                  `"*crawler*"`,
-		`host=.+\.shop\.test`:                    `"*.shop.test"`,
-		`path=^/broken(`:                         "or a pattern with `*`",
-		`path=/orders/{order_id}/pay`:            "a route template, but is matched literally; use `value: \"/orders/*/pay\"`",
+		`path=/v2/.*`:              "a regular expression, but is matched literally; use `value: \"/v2/*\"`",
+		`path=/v2.*`:               `"/v2*"`,
+		`path=^/sign-?in$`:         `"/signin", "/sign-in"`,
+		`path=/orders/\d+/items`:   `"/orders/*/items"`,
+		`path=/orders/[0-9a-f]{8}`: `"/orders/*"`,
+		`path=~* ^/(cart|pay)/`:    `"/cart/", "/pay/"`,
+		`agent=(?i).*crawler.*`:    `"*crawler*"`,
+		`host=.+\.shop\.test`:      `"*.shop.test"`,
+		`path=^/broken(`:           "or a pattern with `*`",
+		`path=/orders/{order_id}/pay`: "a route template, but is matched literally; " +
+			"use `value: \"/orders/*/pay\"`",
 		`path=/orders/{id:[0-9]{4}}`:             `"/orders/*"`,
 		`path=/a/:team/b/<int:id>/[...all]`:      `"/a/*/b/*/*"`,
 		`method=PATCH, DELETE`:                   "literally; use one descriptor for each `value`: \"PATCH\"",

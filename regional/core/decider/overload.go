@@ -8,8 +8,8 @@ import (
 
 // If a check with a short deadline runs out of time at a healthy store, the cause is a backlog or a brief pause, and
 // neither its client nor an outage. The fallback would deny a client who is below their limit, or admit them with a
-// debt, whose charging adds to the backlog. So such a check is shed after all: it gets an error, is charged nothing, and
-// starts no outage.
+// debt, whose charging adds to the backlog. So such a check is shed after all: it gets an error, is charged nothing,
+// and starts no outage.
 
 type sendByKey struct{}
 

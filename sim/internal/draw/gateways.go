@@ -88,7 +88,9 @@ var GroupRoute = Route{
 }
 
 // ShadowRoute falls back from a member of GroupRoute to a backend whose only rule is in shadow mode.
-var ShadowRoute = Route{GroupRoute[1], {Kind: BudgetLimit, Costs: CostsUnset, Backend: "trial", Size: 1, IsShadow: true}}
+var ShadowRoute = Route{
+	GroupRoute[1], {Kind: BudgetLimit, Costs: CostsUnset, Backend: "trial", Size: 1, IsShadow: true},
+}
 
 // Entries returns the limit's descriptor for a customer who calls a model.
 func (l GatewayLimit) Entries(customer, model string) (entries []rules.Entry) {

@@ -64,7 +64,8 @@ func (l ShadowList) Draw(w io.Writer) error {
 	return output.Columns(w, []string{"DOMAIN", "REGION", "SINCE", "UNTIL", "WHO", "REASON"}, rows)
 }
 
-// ShadowChange is the result of `shadow on` and `shadow off`. Its switches are all that are on in the domain afterwards.
+// ShadowChange is the result of `shadow on` and `shadow off`. Its switches are all that are on in the domain
+// afterwards.
 type ShadowChange struct {
 	Domain string `json:"domain"`
 	Region string `json:"region"` // empty for all regions

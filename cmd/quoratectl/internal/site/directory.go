@@ -128,7 +128,9 @@ func (b *builder) loadCoordinator(dir string) error {
 	if err != nil {
 		return fmt.Errorf("grpc_advertise: %w", err)
 	}
-	c := Coordinator{Node: s.Node, GRPC: port, Raft: portOf(s.Raft, port+1), Admin: portOf(s.Admin, 0), API: portOf(s.API, 0)}
+	c := Coordinator{
+		Node: s.Node, GRPC: port, Raft: portOf(s.Raft, port+1), Admin: portOf(s.Admin, 0), API: portOf(s.API, 0),
+	}
 	c.Machine, err = machineIn(dir, m.Host, port)
 	b.Coordinators = append(b.Coordinators, c)
 	return err

@@ -50,9 +50,11 @@ func NewUpdate(r Request) (*Update, error) {
 		return nil, err
 	}
 	if time.Now().After(b.ca.Expires) {
-		return nil, fmt.Errorf("the CA expired on %s; see docs/security.md#replace-the-ca", b.ca.Expires.Format(time.DateOnly))
+		return nil, fmt.Errorf("the CA expired on %s; see docs/security.md#replace-the-ca",
+			b.ca.Expires.Format(time.DateOnly))
 	}
-	if r.TrustDomain != "" && r.TrustDomain != b.ca.Domain || r.Operator != "" && !b.hasCertificate("operator/"+r.Operator) {
+	if r.TrustDomain != "" && r.TrustDomain != b.ca.Domain ||
+		r.Operator != "" && !b.hasCertificate("operator/"+r.Operator) {
 		return nil, errors.New("it has another --trust-domain or --operator; for a new cluster choose another --dir, " +
 			"and for a new operator use quoratectl certs issue")
 	}

@@ -71,7 +71,8 @@ func playProcedures(t *testing.T, number int, names []string, automaticFailback 
 	}
 	dir := t.TempDir()
 	script, shown := scriptOf(t, dir, blocks)
-	prelude := fmt.Sprintf("first_page=%s automatic_failback=%t\n", names[0], automaticFailback) + machinesPrelude(t, number)
+	prelude := fmt.Sprintf("first_page=%s automatic_failback=%t\n", names[0], automaticFailback) +
+		machinesPrelude(t, number)
 	runScript(t, dir, prelude+machinePaths.Replace(script))
 	for i, s := range shown {
 		shown[i].Varies = slices.Concat(s.Varies, clusterVaries)

@@ -14,33 +14,33 @@ type trafficStory struct {
 }
 
 const (
-	userAdmitted  = `quorate_decisions_total{rule="shop/user",decision="ok",reason="standing_share"}`
-	userDenied    = `quorate_decisions_total{rule="shop/user",decision="over",reason="global_exhausted"}`
-	userShadowed  = `quorate_decisions_total{rule="shop/user",decision="shadow",reason="global_exhausted"}`
-	ipAdmitted    = `quorate_decisions_total{rule="shop/ip",decision="ok",reason="standing_share"}`
-	ipDenied      = `quorate_decisions_total{rule="shop/ip",decision="over",reason="global_exhausted"}`
-	blocked       = `quorate_decisions_total{rule="shop#block",decision="over",reason="blocked"}`
-	unmatched     = `quorate_unmatched_descriptors_total{domain="shop"}`
-	unmatchedPay  = `quorate_unmatched_descriptors_total{domain="pay"}`
-	steadyTraffic = `quorate_requests_total{result="ok"}`
+	userAdmitted = `quorate_decisions_total{rule="shop/user",decision="ok",reason="standing_share"}`
+	userDenied   = `quorate_decisions_total{rule="shop/user",decision="over",reason="global_exhausted"}`
+	userShadowed = `quorate_decisions_total{rule="shop/user",decision="shadow",reason="global_exhausted"}`
+	ipAdmitted   = `quorate_decisions_total{rule="shop/ip",decision="ok",reason="standing_share"}`
+	ipDenied     = `quorate_decisions_total{rule="shop/ip",decision="over",reason="global_exhausted"}`
+	blocked      = `quorate_decisions_total{rule="shop#block",decision="over",reason="blocked"}`
+	unmatched    = `quorate_unmatched_descriptors_total{domain="shop"}`
+	unmatchedPay = `quorate_unmatched_descriptors_total{domain="pay"}`
+	allOK        = `quorate_requests_total{result="ok"}`
 
 	deniesMost      = "QuorateRuleDeniesMost"
 	stoppedMatching = "QuorateRuleStoppedMatching"
 )
 
 var trafficStories = []trafficStory{
-	{"a typo in a limit", deniesMost, map[string][2]int{userAdmitted: {50, 5}, userDenied: {1, 46}, steadyTraffic: {900, 855}}},
-	{"a limit of 0", deniesMost, map[string][2]int{userAdmitted: {50, 0}, userDenied: {0, 50}, steadyTraffic: {900, 850}}},
+	{"a typo in a limit", deniesMost, map[string][2]int{userAdmitted: {50, 5}, userDenied: {1, 46}, allOK: {900, 855}}},
+	{"a limit of 0", deniesMost, map[string][2]int{userAdmitted: {50, 0}, userDenied: {0, 50}, allOK: {900, 850}}},
 	{"a new rule that is too low", deniesMost, map[string][2]int{
-		userAdmitted: {50, 5}, ipAdmitted: {0, 5}, ipDenied: {0, 45}, steadyTraffic: {50, 5},
+		userAdmitted: {50, 5}, ipAdmitted: {0, 5}, ipDenied: {0, 45}, allOK: {50, 5},
 	}},
 	{"going live with a limit that is too low", deniesMost, map[string][2]int{
-		userAdmitted: {5, 5}, userShadowed: {45, 0}, userDenied: {0, 45}, steadyTraffic: {900, 855},
+		userAdmitted: {5, 5}, userShadowed: {45, 0}, userDenied: {0, 45}, allOK: {900, 855},
 	}},
-	{"a typo in shadow mode", "", map[string][2]int{userAdmitted: {50, 5}, userShadowed: {0, 45}, steadyTraffic: {50, 50}}},
-	{"an attack", "", map[string][2]int{userAdmitted: {50, 52}, userDenied: {1, 5000}, steadyTraffic: {50, 52}}},
-	{"a new rule against an attack", "", map[string][2]int{userAdmitted: {50, 50}, ipDenied: {0, 900}, steadyTraffic: {50, 50}}},
-	{"an attacker is blocked", "", map[string][2]int{userAdmitted: {900, 50}, blocked: {0, 850}, steadyTraffic: {900, 50}}},
+	{"a typo in shadow mode", "", map[string][2]int{userAdmitted: {50, 5}, userShadowed: {0, 45}, allOK: {50, 50}}},
+	{"an attack", "", map[string][2]int{userAdmitted: {50, 52}, userDenied: {1, 5000}, allOK: {50, 52}}},
+	{"a new rule against an attack", "", map[string][2]int{userAdmitted: {50, 50}, ipDenied: {0, 900}, allOK: {50, 50}}},
+	{"an attacker is blocked", "", map[string][2]int{userAdmitted: {900, 50}, blocked: {0, 850}, allOK: {900, 50}}},
 	{"the night begins", "", map[string][2]int{userAdmitted: {50, 2}, userDenied: {2, 1}, unmatched: {30, 2}}},
 
 	{"a misspelt key", stoppedMatching, map[string][2]int{userAdmitted: {50, 0}, unmatched: {0, 50}}},
