@@ -27,6 +27,7 @@ func (t *tool) topCommand() *cobra.Command {
 			"For local_first and per_region limits, agents report only their heavy hitters, so counts can be too low.\n" +
 			"Denials marked (shadow) were admitted anyway, because the rule, its domain or the agent is in\n" +
 			"shadow mode (dry run). With --sort denied, they follow the real denials.\n" +
+			"Requests that a block or a ban denies have a line of their own, with the limit `blocked`.\n" +
 			"A value is shown as its digest if its rule hashes it, or if it is longer than 256 bytes.\n" +
 			"For usage quotas, `quoratectl usage` also lists idle customers.",
 		Example: "  quoratectl top --sort denied\n  quoratectl top --watch --find account=acme",

@@ -221,12 +221,12 @@ func TestChartBeginsWhenItsKeyIsCounted(t *testing.T) {
 	}
 	seconds := func(key quota.Key) int {
 		l.Look(l.now, Question{Key: key})
-		l.pass(2, map[string][]quota.Usage{"eu": many[1:]})
+		l.pass(2, map[string][]quota.Usage{"eu": many[1:], "us": {used(string(key), 1, 0)}})
 		return len(l.Look(l.now, Question{Key: key}).Chart.Regions[0].Denied)
 	}
 	l.pass(80, map[string][]quota.Usage{"eu": many[:1]})
 	if have := seconds("shop|user=bob"); have < 80 {
-		t.Errorf("a key without requests, while all keys are kept: have %d s", have)
+		t.Errorf("a key without earlier requests, while all keys are kept: have %d s", have)
 	}
 	l.pass(5, map[string][]quota.Usage{"eu": many})
 	l.pass(20, map[string][]quota.Usage{"eu": many[1:]})
@@ -403,4 +403,18 @@ func TestRatesAreWhatWasDecided(t *testing.T) {
 	l.pass(1, map[string][]quota.Usage{"us": {waits}})
 	l.pass(1, map[string][]quota.Usage{"us": {used(key, 0, 80)}})
 	check("a request that has waited in vain", 0, 8)
+}
+
+func TestAQuestionCreatesNoKey(t *testing.T) {
+	l := start(t)
+	q := Question{Key: "shop|user=ghost", Find: "ghost", Limit: 10}
+	l.Look(l.now, q)
+	l.pass(2, nil)
+	if v := l.Look(l.now, q); v.Chart != nil || len(v.Keys) > 0 {
+		t.Errorf("before a request: have the chart %+v, and the keys %+v", v.Chart, v.Keys)
+	}
+	l.pass(1, map[string][]quota.Usage{"eu": {used("shop|user=ghost", 1, 0)}})
+	if v := l.Look(l.now, q); v.Chart == nil || len(v.Keys) != 1 {
+		t.Errorf("after a request: have the chart %+v, and the keys %+v", v.Chart, v.Keys)
+	}
 }

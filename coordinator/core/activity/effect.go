@@ -19,7 +19,7 @@ const longest = 60 * quota.Second
 func (l *Log) effect(now quota.Micros, next *rules.Set) (sum Effect) {
 	to := secondOf(now-settled) - 1
 	for _, e := range l.keys {
-		if e.limit == nil || period(e.limit) > longest {
+		if !e.isShown() || IsBlocked(e.key) || period(e.limit) > longest {
 			continue
 		}
 		rule, limit := next.LimitOf(e.key)

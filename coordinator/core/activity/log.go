@@ -64,6 +64,9 @@ type entry struct {
 	scores     [3]float64   // by Order
 	facts                   // as of the last Tick
 	admissions admissions
+	// isKnown says that a request, a record or a limit of its own has the key. Until then only a question has named it,
+	// and no answer shows it: it may be a typo, or contain a secret.
+	isKnown bool
 }
 
 // place is what is known of a key in one region.
@@ -134,7 +137,7 @@ func nameOf(k quota.Key) quota.Key {
 
 // restart forgets the figures of a key: what was spent has been forgiven, and it is counted under a new key.
 func (e *entry) restart(now quota.Micros, k quota.Key) {
-	*e = entry{key: k, since: now, whole: e.whole, wanted: e.wanted, facts: e.facts}
+	*e = entry{key: k, since: now, whole: e.whole, wanted: e.wanted, facts: e.facts, isKnown: e.isKnown}
 }
 
 func (e *entry) place(region string) *place {
@@ -201,6 +204,7 @@ func (l *Log) Report(now quota.Micros, req quota.SyncRequest) {
 		l.denials(sent, quota.MicrosOf(req.Activity.Window), from, req.Activity.Denials)
 		l.latest(sent, req.Region, req.Activity.Latest)
 		l.heavyHitters(sent, from, req.Activity.HeavyHitters)
+		l.countBlocked(sent, req.Region, req.Activity.Latest)
 	}
 }
 
@@ -253,6 +257,7 @@ func (l *Log) count(now, window quota.Micros, from sender, u *quota.Usage) *entr
 		e.restart(now, u.Key)
 	}
 	e.key = u.Key
+	e.isKnown = true
 	p := e.place(from.region)
 	if p.counts == nil {
 		p.counts = newCounts(now)

@@ -131,7 +131,7 @@ func (l *Log) Look(now quota.Micros, q Question) View {
 	from := max(v.Second-Span+4, -earlier)
 	v.Second = max(v.Second, from)
 	switch {
-	case shown != nil && shown.limit != nil:
+	case shown != nil && shown.isShown():
 		v.Chart, from = shown.chart(now, from, v.Second)
 		v.KeyRegions[shown.key] = shown.busyRegions(now)
 	case q.Key == "":
@@ -209,6 +209,9 @@ func (l *Log) charted(now quota.Micros, k quota.Key) *entry {
 	return e
 }
 
+// isShown reports whether answers may have the entry. Its limit comes with the next Tick.
+func (e *entry) isShown() bool { return e.isKnown && e.limit != nil }
+
 // lastSecond returns the newest second about which all reports have arrived. Those of heavy hitters take a second
 // longer. So do those of rules, for which e is nil.
 func (e *entry) lastSecond(now quota.Micros) int64 {
@@ -255,7 +258,7 @@ func (l *Log) list(now quota.Micros, q Question) (all []Key) {
 		if len(all) == q.Limit {
 			break
 		}
-		if e.limit == nil || !q.coversKey(e.key) || find == "" && e.scores[q.Order] == 0 && e.scores[Asked] == 0 {
+		if !e.isShown() || !q.coversKey(e.key) || find == "" && e.scores[q.Order] == 0 && e.scores[Asked] == 0 {
 			continue
 		}
 		k := e.view(now)

@@ -30,7 +30,12 @@ func (l *Log) Tick(now, wall quota.Micros, led *ledger.Ledger, contacts []planne
 	l.contact(now, led, contacts)
 	names := l.names()
 	for k, e := range l.keys {
+		if IsBlocked(k) {
+			e.readBlocked(now)
+			continue
+		}
 		if e.readBudget(led.Books(), led.Current().Rules(), names) {
+			e.isKnown = e.isKnown || e.budget.Used > 0 || e.budget.Held > 0 || e.budget.Customer.Record != nil
 			e.score(now)
 			continue
 		}
@@ -41,6 +46,7 @@ func (l *Log) Tick(now, wall quota.Micros, led *ledger.Ledger, contacts []planne
 		if k := e.limit.Renamed(e.key); k != e.key {
 			e.restart(now, k)
 		}
+		e.isKnown = e.isKnown || led.Account(e.key) != nil || e.rule.Only != ""
 		if e.read(now, led, names); e.windowOver(wall) {
 			e.spent = 0
 		}
@@ -227,7 +233,7 @@ const (
 // minute first. It stays until another one is clearly busier.
 func (l *Log) choose(now quota.Micros) {
 	weight := func(e *entry) float64 {
-		if e == nil || l.keys[nameOf(e.key)] != e {
+		if e == nil || l.keys[nameOf(e.key)] != e || IsBlocked(e.key) {
 			return 0
 		}
 		if e.isWhole() {

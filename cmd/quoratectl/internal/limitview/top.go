@@ -12,6 +12,9 @@ import (
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
+// blocked is the limit of a line that counts the requests which a block or a ban has denied.
+const blocked = "blocked"
+
 // topKey is one line of `top`. Scripts depend on the JSON names.
 type topKey struct {
 	Domain string `json:"domain"`
@@ -54,6 +57,9 @@ func ToTopList(a *quoratev1.ActivityResponse) TopList {
 		if k.GetBudget().GetMeter() {
 			limit = "meter"
 		}
+		if strings.HasSuffix(k.GetRule(), "#block") {
+			limit = blocked
+		}
 		result.Keys = append(result.Keys, topKey{
 			k.GetDomain(), k.GetDescriptor_(), k.GetRule(), limit, math.Round(k.GetUsed()*1000) / 1000,
 			math.Round(k.GetAskedPerS()*10) / 10, math.Round(k.GetDenied()), k.GetShadow(), math.Round(k.GetShadowDenied()),
@@ -74,6 +80,8 @@ func (result TopList) Draw(w io.Writer) error {
 		}
 		used := fmt.Sprintf("%.0f %%", 100*k.Used)
 		switch {
+		case k.Limit == blocked:
+			used = "-"
 		case k.Budget == nil:
 		case k.Budget.Meter:
 			used = k.Budget.Used.String() + " counted"
