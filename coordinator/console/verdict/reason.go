@@ -107,6 +107,16 @@ func reasonOf(name string) reason {
 	return reason{now: "the agent answers " + name, then: "the agent answered " + name}
 }
 
+// adviceFor is the function of that name, unless a region that gives no verdict explains an empty share. Then no
+// timeout is long enough, because the leader cannot take back what that region holds.
+func (x explanation) adviceFor(name string, l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
+	away := x.withOutcome(outcomeUnknown)
+	if name == reasonLeaseEmpty && len(away) > 0 {
+		return "the share of " + regionsOf(away) + " is out of reach, so " + adviceDoctor
+	}
+	return adviceFor(name, l, v)
+}
+
 // adviceFor says what an operator can do about a denial. l and v may be nil.
 func adviceFor(name string, l *quoratev1.ExplainedLimit, v *quoratev1.Verdict) string {
 	temporary := temporaryOf(l)

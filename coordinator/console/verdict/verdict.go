@@ -143,7 +143,7 @@ func (x explanation) denied(all []*quoratev1.Verdict) Answer {
 	l := x.limitOf(v)
 	head := "Denied" + x.where(all)
 	cause := reasonOf(v.GetReason()).now
-	advice := adviceFor(v.GetReason(), l, v)
+	advice := x.adviceFor(v.GetReason(), l, v)
 	switch reason := v.GetReason(); {
 	case reason == reasonExhausted && hasBalanceForAHit(l):
 		head += " for now"
@@ -231,7 +231,7 @@ func (x explanation) deniedBefore(d *quoratev1.Denial) Answer {
 	case d.GetReason() == reasonExhausted && hasBalanceForAHit(l) && ageOf(d) < stillDenied:
 		advice = fmt.Sprintf("%s are left now, so add credit only if a request costs more", leftOf(l))
 	case r.dependsOnRequest || ageOf(d) < stillDenied:
-		advice = adviceFor(reason, l, nil)
+		advice = x.adviceFor(reason, l, nil)
 	}
 	return newAnswer(l, head, cause, advice)
 }

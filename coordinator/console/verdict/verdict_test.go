@@ -265,6 +265,14 @@ func TestTheAnswerIsWhatTheRegionsSay(t *testing.T) {
 			rowOfEU: "probably admitted: its share is empty, so it would ask for more; " +
 				"last denied a moment ago (lease_empty)",
 		},
+		"an empty share while another region is unreachable": {
+			eu: admits(""), us: &dryRun{Unknown: "it is not connected"},
+			changes: []func(*response){deniedInEU("user=ann", "lease_empty", time.Second)},
+			sentence: "Admitted now in eu, but denied a moment ago in eu: the region had used its share, and got no " +
+				"more in time (rule shop/user); the share of us is out of reach, so check the regions with " +
+				"`quoratectl doctor`.",
+			rowOfEU: share + "; last denied a moment ago (lease_empty)",
+		},
 		"within a plan with overage": {
 			eu: admits("unlimited"), us: admits("unlimited"),
 			changes:  []func(*response){monthly(5e6), func(x *response) { x.Limits[0].Budget.ServesOverage = true }},
