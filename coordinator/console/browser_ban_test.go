@@ -79,8 +79,9 @@ func TestBansAreListedAndMarkedAndOnTheCustomersPage(t *testing.T) {
 	w.check("us", "tokens=free&org=acme0")
 	defer w.load("us", 30, func(n int) string { return fmt.Sprint("requests=free&org=acme", n%6) })()
 	w.shows("#bans-title", "Bans (6)")
-	w.Await("just the banned keys are marked", `document.querySelectorAll('#keys .banned').length === 6`)
-	w.Do(chromedp.Click("#keys .banned"))
+	w.Await("just the banned keys are marked", `new Set([...document.querySelectorAll('#keys tr:has(.blocked) button')]
+		.map(b => b.textContent.match(/org=\w+/)[0])).size === 6`)
+	w.Do(chromedp.Click("#keys .blocked"))
 	w.shows("#why", " UTC: org=acme")
 	w.Await("the chart draws nothing as admitted", `!document.querySelector('#chart').checkVisibility()`)
 	w.shows("#blank-says", "Every request is denied")

@@ -185,7 +185,7 @@ func (s shop) searchAndMarkup() {
 		s.t.Error("a value has become a part of the page")
 	}
 	s.Do(chromedp.SendKeys("#find", "client=bob"+kb.Enter))
-	s.awaitText("problem", `No rule has the key "client"`)
+	s.awaitText("problem", "No rule has that key", "customer")
 	s.Do(chromedp.Navigate(s.server.URL + "/console/customer"))
 	s.Do(chromedp.SendKeys("#find", "shop customer=bob"+kb.Enter), chromedp.WaitVisible("#problem"))
 	s.awaitText("problem", "No customer has customer=bob", "A new customer would get this: 1,000 a day")

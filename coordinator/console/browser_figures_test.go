@@ -21,7 +21,7 @@ func testUnknown(t *testing.T, browser context.Context) {
 	caveats := map[string]string{
 		"denied-is": "at least", "happens": "Denials in Frankfurt are unknown", "parts": "denials unknown",
 		"fourth": "at least", "found": "Requests in Frankfurt are missing",
-		"why": "not counting Frankfurt",
+		"why": "not counting Frankfurt", "health-says": "Frankfurt has been unreachable", // it may be down
 	}
 	for id, caveat := range caveats {
 		v.Await(id+" says "+caveat, text(id)+`.includes('`+caveat+`')`)

@@ -40,6 +40,8 @@ func TestLinksAndStatementsInARealCluster(t *testing.T) {
 	w.check("us", "note="+strings.Repeat("n", 300))
 	w.check("us", "token=hunter2")
 	w.check("us", "org=acme")
+	w.check("us", "org=twice")
+	w.check("us", "org=other&name=twice")
 	w.check("us", "org=acme&name=prod")
 	w.followTrafficLinks(quoratev1.NewAdminClient(conn))
 	w.followCustomerLinks(conn)
@@ -79,7 +81,7 @@ func (w liveConsole) followTrafficLinks(admin quoratev1.AdminClient) {
 	w.search("plan=free org=acme" + kb.Enter)
 	w.shows("#why p", "the limit of 5 per hour (rule shop/plan=free|org) is used up")
 	w.shows("#name", "org=acme")
-	w.hasURL("ask=plan=free+org=acme&sort=denied&find=plan=free+org=acme")
+	w.hasURL("ask=shop+org=acme,+plan=free&sort=denied&find=plan=free,+org=acme")
 	w.openCopiedLink()
 	w.shows("#why-for", "org=acme")
 	w.shows("#blank-says", "100 % is used")
@@ -95,7 +97,7 @@ func (w liveConsole) followTrafficLinks(admin quoratev1.AdminClient) {
 	w.shows("thead", "requests in a minute")
 	w.Is(`history.back()`)
 	w.Await("Back restores the order and the search", `document.querySelector('[value=denied]').checked &&
-		document.querySelector('#find').value === 'plan=free org=acme' && document.querySelector('#keys .on')`)
+		document.querySelector('#find').value === 'plan=free, org=acme' && document.querySelector('#keys .on')`)
 }
 
 func (w liveConsole) followCustomerLinks(conn *grpc.ClientConn) {
@@ -124,14 +126,16 @@ func (w liveConsole) followCustomerLinks(conn *grpc.ClientConn) {
 	w.search("team" + kb.Enter)
 	w.Await("the URL and the title leave the customer",
 		`!location.search.includes('key.') && document.title.startsWith('Customers')`)
-	w.search("note=none" + kb.Enter)
-	w.hasURL("find=note=none")
+	w.search("org=acme" + kb.Enter)
+	w.shows("#title", "org=acme")
+	w.search("twice" + kb.Enter)
+	w.hasURL("find=twice")
 	w.openCopiedLink()
-	w.Await("a link has the search",
-		`document.querySelector('#find').value === 'note=none' && !document.querySelector('#problem').hidden`)
+	w.Await("a link has the search", `document.querySelector('#find').value === 'twice' &&
+		document.querySelectorAll('#accounts li').length === 2`)
 	w.search("acme" + kb.Enter)
 	w.shows("#title", "org=acme")
 	w.Is(`history.back()`)
 	w.Await("Back restores the search",
-		`location.search.includes('find=note') && document.querySelector('#problem')?.checkVisibility()`)
+		`location.search.includes('find=twice') && document.querySelector('#found')?.checkVisibility()`)
 }

@@ -197,9 +197,9 @@ func (s shop) findNobody() {
 	s.Do(s.find("acmee"))
 	s.awaitText("problem", "No customer has this value")
 	s.Do(s.find("customer=acme"))
-	s.awaitText("problem", `No rule has the key "customer"`)
+	s.awaitText("problem", "No rule has that key", "org")
 	s.Do(s.find("org=acmee"), chromedp.WaitVisible("#problem"))
-	s.awaitText("problem", "No customer has org=acmee")
+	s.awaitText("problem", "No customer has these keys")
 	if s.Is(`document.body.innerText.includes('Not blocked')`) {
 		s.t.Error("a typo gets a healthy page")
 	}

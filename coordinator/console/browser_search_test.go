@@ -28,46 +28,12 @@ descriptors:
   descriptors: [{key: project, rate_limit: *large}]
 `
 
-func TestSecretsHoldsAndLargeNumbersInARealCluster(t *testing.T) {
+func TestHoldsAndLargeNumbersInARealCluster(t *testing.T) {
 	w := startLiveConsole(t, searchedRules)
-	w.typeSecrets()
 	w.reserveEverything()
 	w.showLargeNumbersOnAPhone()
 	w.checkBrowserErrors()
 	w.watchTheListOfCustomers()
-}
-
-// keepsNoSecret is true if only the search box has the secret. The entries of performance have the URL of each request.
-const keepsNoSecret = `!JSON.stringify([document.documentElement.outerHTML, location.href, history.state,
-	performance.getEntries().map(e => e.name)]).includes('s3cr3t')`
-
-func (w liveConsole) typeSecrets() {
-	w.check("us", "api_key=s3cr3t")
-	for _, typed := range [][2]string{
-		{"s3cr3t", "This is api_key=="}, {"apikey=s3cr3t", "no rule matches"},
-		{"Bearer s3cr3t", "No customer has this value"}, {"api_key=s3cr3t", "5 per hour"},
-	} {
-		w.search(typed[0] + kb.Enter)
-		w.shows("#why", typed[1])
-		if !w.Is(keepsNoSecret) {
-			w.t.Errorf("Limits keeps the secret of %q", typed[0])
-		}
-	}
-	w.Do(chromedp.Reload())
-	w.shows("#why", "5 per hour")
-	if !w.Is(keepsNoSecret + ` && !document.querySelector('#find').value`) {
-		w.t.Error("a reload brings the secret back")
-	}
-
-	w.Do(chromedp.Click(`nav a[href$=customer]`))
-	w.shows("#found-says", "No customer has a record")
-	w.search("s3cr3t_unused" + kb.Enter)
-	w.shows("#problem", "No customer has this value")
-	if !w.Is(keepsNoSecret) {
-		w.t.Error("Customers keeps the secret")
-	}
-	w.Do(chromedp.Click(`nav a`))
-	w.shows("#keys-title", "Limits")
 }
 
 func (w liveConsole) reserveEverything() {

@@ -25,19 +25,25 @@ type liveConsole struct {
 	*browsertest.View
 	t       *testing.T
 	cluster *quoratetest.Cluster
+	url     string
 }
 
 func startLiveConsole(t *testing.T, rules string) liveConsole {
-	c, err := quoratetest.Start(t.Context(), quoratetest.Config{Rules: rules})
+	return startWatchedConsole(t, quoratetest.Config{Rules: rules}, func(h http.Handler) http.Handler { return h })
+}
+
+// startWatchedConsole puts watch between the browser and the console.
+func startWatchedConsole(t *testing.T, cfg quoratetest.Config, watch func(http.Handler) http.Handler) liveConsole {
+	c, err := quoratetest.Start(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
 	cluster := console.NewCluster(nil, c.CoordinatorAddr)
 	t.Cleanup(func() { cluster.Close() })
-	server := httptest.NewServer(console.New(console.Config{Cluster: cluster}))
+	server := httptest.NewServer(watch(console.New(console.Config{Cluster: cluster})))
 	t.Cleanup(server.Close)
-	return liveConsole{browsertest.Open(t, browsertest.Start(t), server.URL), t, c}
+	return liveConsole{browsertest.Open(t, browsertest.Start(t), server.URL), t, c, server.URL}
 }
 
 func (w liveConsole) check(region, query string) (status int) {

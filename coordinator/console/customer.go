@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -34,7 +35,7 @@ func customerFromQuery(query url.Values) customer {
 	c := customer{query.Get("domain"), query.Get("budget"), map[string]string{}}
 	for name := range query {
 		if key, ok := strings.CutPrefix(name, keyPrefix); ok {
-			c.keys[key] = query.Get(name)
+			c.keys[strings.ToValidUTF8(key, "�")] = strings.ToValidUTF8(query.Get(name), "�")
 		}
 	}
 	return c
@@ -90,9 +91,6 @@ func visible(text string) string {
 	return out.String()
 }
 
-// quoted puts a name into a message as it was typed.
-func quoted(name string) string { return `"` + visible(name) + `"` }
-
 func (s *Server) getCustomer(ctx context.Context, c customer) (*quoratev1.GetCustomerResponse, error) {
 	return askService(ctx, s.cfg.Cluster, quoratev1.NewCustomersClient, quoratev1.CustomersClient.GetCustomer,
 		&quoratev1.GetCustomerRequest{Domain: c.domain, Keys: c.keys, Budget: c.budget})
@@ -100,44 +98,76 @@ func (s *Server) getCustomer(ctx context.Context, c customer) (*quoratev1.GetCus
 
 // account serves all the data for a customer's page.
 func (s *Server) account(w http.ResponseWriter, r *http.Request) {
-	c := customerFromQuery(r.URL.Query())
-	resp, err := s.getCustomer(r.Context(), c)
+	_ = r.ParseForm()              // what cannot be parsed names no customer
+	set, _ := s.rules(r.Context()) // organisationOf reports an error
+	c, err := s.customerOfLink(r.Context(), set, customerFromQuery(r.Form))
+	var out account
+	if err == nil {
+		out, err = s.accountOf(r.Context(), set, c)
+	}
+	if err == nil {
+		out.Link = c.query()
+		answer(w, out)
+		return
+	}
+	failed := found{trouble: troubleOf(withoutTypedText(set, err))}
+	if failed.Refused && !hasSecrets(set) {
+		failed.Link = c.query()
+	}
+	answer(w, failed)
+}
+
+// customerOfLink returns the customer whom a link names, in their stored form: a person may have written the link.
+func (s *Server) customerOfLink(ctx context.Context, set *rules.Set, typed customer) (customer, error) {
+	if !hasSecrets(set) {
+		return typed, nil
+	}
+	resp, _ := s.getCustomer(ctx, typed) // only a shortcut
+	all, err := s.lookUp(ctx, set, typed, storedInCustomer(resp))
+	if stored, ok := all.formOf(set, typed); ok {
+		stored.budget = typed.budget // GetCustomer refuses an unknown one
+		return stored, nil
+	}
+	if err != nil && !isRefusal(err) {
+		return customer{}, err
+	}
+	return customer{}, refusal{why: nobodyHasTheKeys}
+}
+
+// accountOf gathers a customer's page. set may be nil.
+func (s *Server) accountOf(ctx context.Context, set *rules.Set, c customer) (account, error) {
+	resp, err := s.getCustomer(ctx, c)
 	if err == nil && isOnlyRate(resp.GetCustomer()) {
-		err = refusal{"no budget applies to this customer"}
+		err = refusal{why: "no budget applies to this customer"}
 	}
 	// An organisation may have several budgets, or only the accounts below it.
 	mayBeOrganisation := isRefusal(err) && c.budget == "" && len(c.keys) > 0
 	if err != nil && !mayBeOrganisation {
-		answer(w, troubleOf(err))
-		return
+		return account{}, err
 	}
 	losses := make(chan []string, 1)
-	go func() { losses <- s.lossWarnings(r.Context(), c) }() // it can wait for a region, and ends with the request
-	org := s.organisationOf(r.Context(), c)
-	limits, limitsErr := s.temporaryLimits(r.Context(), c.domain)
-	blocks, blocksErr := s.blocks(r.Context(), c.domain, c.entries())
+	go func() { losses <- s.lossWarnings(ctx, c) }() // it can wait for a region, and ends with the request
+	org := s.organisationOf(ctx, c)
+	limits, limitsErr := s.temporaryLimits(ctx, c.domain)
+	blocks, blocksErr := s.blocks(ctx, c.domain, c.entries())
 	blocks = append(blocks, c.zeroLimitsAsBlocks(limits)...)
-	denials, denialsErr := s.denials(r.Context(), c)
+	denials, denialsErr := s.denials(ctx, c)
 	seen := org.seen || len(blocks)+len(denials.GetDenials()) > 0
 	if err != nil && !seen {
-		answer(w, troubleOf(err))
-		return
+		return account{}, err
 	}
-	out := account{Text: c.String(), Where: c.domain, Doubts: []string{}}
-	set, _ := s.rules(r.Context()) // organisationOf has reported an error
-	if set != nil {
-		out.Text = shownCustomer(set, c.domain, s.concealed(r.Context(), set, c.domain, c.entries())).String()
-	}
+	out := account{Text: shownCustomer(set, c.domain, c.entries()).String(), Where: c.domain, Doubts: []string{}}
 	if err == nil {
 		out = describeAccount(resp, describeTemporaryLimit(set, limits, resp.GetCustomer()))
 		shown := customerOf(c.domain, usageOf(resp.GetCustomer())).query()
 		isShown := func(candidate row) bool { return candidate.Customer == shown }
 		if i := slices.IndexFunc(org.Budgets, isShown); i >= 0 {
-			s.addPlan(r.Context(), &out, set, c.domain, org.Budgets[i].usage)
+			s.addPlan(ctx, &out, set, c.domain, org.Budgets[i].usage)
 		}
 		org.Budgets = slices.DeleteFunc(org.Budgets, isShown)
 		org.Meters = slices.DeleteFunc(org.Meters, isShown)
 	}
+	out.Digests = describeDigests(set, shownCustomer(set, c.domain, c.entries()))
 	out.Doubts = append(out.Doubts, <-losses...)
 	if limitsErr != nil {
 		out.Doubts = append(out.Doubts, "Temporary limits are unavailable. "+sayCause(limitsErr))
@@ -146,7 +176,7 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 	markBlocked(org.Rates, blocks)
 	out.Organisation = org
 	out.UsedUp = org.describeExhausted(set, c.domain, denials.GetDenials())
-	out.Denials, out.DenialsSay = s.describeDenials(r.Context(), denials)
+	out.Denials, out.DenialsSay = s.describeDenials(ctx, denials)
 	if denialsErr != nil {
 		out.DenialsSay = ""
 		out.Doubts = append(out.Doubts, "The latest denials are unavailable. "+sayCause(denialsErr))
@@ -160,7 +190,7 @@ func (s *Server) account(w http.ResponseWriter, r *http.Request) {
 		out.Nobody = "No customer has " + out.Text + ": there is no record, usage or block for it. Check the spelling. " +
 			"A new customer would get this: " + out.Says
 	}
-	answer(w, out)
+	return out, nil
 }
 
 // lossWarnings returns what `quoratectl usage` says of usage that is missing from a customer's periods.

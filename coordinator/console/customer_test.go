@@ -29,8 +29,8 @@ func TestCustomerQueryRoundTrips(t *testing.T) {
 	if have := (customer{keys: map[string]string{"user": "ann\u202e\n"}}).String(); have != `user=ann\u202e\n` {
 		t.Errorf("characters that do not print: have %q", have)
 	}
-	if name := "O\"Neil\u00a0\\"; !strings.Contains(quoted(name), name) {
-		t.Errorf("a name is not as it was typed: have %s", quoted(name))
+	if name := "O\"Neil\u00a0\\"; visible(name) != name {
+		t.Errorf("a name is not as it was typed: have %s", visible(name))
 	}
 	if have := customerOf("shop", &quoratev1.BudgetUsage{Keys: want.keys, Override: true}).query(); have != "" {
 		t.Errorf("a limit that requests bring has the page %s", have)
@@ -134,5 +134,20 @@ func TestACustomersPageWarnsOfLostUsage(t *testing.T) {
 	have := New(Config{Cluster: cluster}).lossWarnings(t.Context(), ann)
 	if !reflect.DeepEqual(have, []string{"Warning: eu has dropped charges."}) {
 		t.Errorf("have %q", have)
+	}
+}
+
+func TestUsageNamesWhatTheBalanceHasPaid(t *testing.T) {
+	c := &quoratev1.Customer{
+		Per: "month", Limit: 1000, Used: 1000, Period: &quoratev1.CustomerPeriod{Charged: 1250, FromBalance: 250},
+	}
+	want := figure{"Used", "1,000", "of 1,000 (100 %), plus 250 from the balance"}
+	if have := figures(c)[0]; have != want {
+		t.Errorf("have %v, want %v", have, want)
+	}
+	b := usageOf(c)
+	b.FromBalanceMicrotokens = 250e6
+	if have, want := sayUse(b, ""), "1,000 of 1,000 are used, plus 250 from the balance, and 0 are left"; have != want {
+		t.Errorf("have %q, want %q", have, want)
 	}
 }

@@ -112,26 +112,17 @@ func (s *Server) findWithoutAccounts(
 	return slices.Concat(found...), err
 }
 
-// holderIfSeen returns c if they have a block, a custom rate limit, or recent requests or denials. find is as in
-// ratesOf.
+// holderIfSeen returns the stored form of c, if they have a block, a custom rate limit, or recent requests or denials.
+// Otherwise it returns the keys of a block that covers them, such as a range. find is as in ratesOf.
 func (s *Server) holderIfSeen(
 	ctx context.Context, set *rules.Set, search keySearch, c customer, find string,
 ) ([]holder, error) {
-	blocks, err := s.blocks(ctx, c.domain, c.entries())
-	if err != nil && !isRefusal(err) {
-		return nil, err
+	all, blocks, err := s.lookUpWithoutAccounts(ctx, set, search, c, find)
+	if stored, ok := all.formOf(set, c); ok {
+		return []holder{{customer: stored}}, nil
 	}
-	active, err := search(find)
-	denials, _ := s.denials(ctx, c) // the customer's page reports this error
-	if len(blocks)+len(denials.GetDenials())+len(recentRates(active, c)) > 0 {
-		return []holder{{customer: c}}, nil
-	}
-	if err != nil || denials.GetNoKeyLimits() {
-		return nil, err
-	}
-	rates, err := s.explainRates(ctx, set, c, nil)
-	if slices.ContainsFunc(rates, rateLimit.isSeen) {
-		return []holder{{customer: c}}, nil
+	if len(blocks) > 0 {
+		return []holder{{customer: customerWith(c.domain, blocks[0].GetEntries())}}, nil
 	}
 	return nil, err
 }
@@ -145,8 +136,7 @@ func shownCustomer(set *rules.Set, domain string, entries []*quoratev1.Entry) cu
 	return customerWith(domain, shown)
 }
 
-// shownValue returns value, or its digest if it is too long or a rule hashes this key. So secrets never appear in a
-// URL.
+// shownValue returns value, or its digest if it is too long or a rule hashes this key.
 func shownValue(set *rules.Set, domain, key, value string) string {
 	if rules.DigestIn(value) != "" {
 		return value
@@ -170,7 +160,7 @@ func shownValue(set *rules.Set, domain, key, value string) string {
 
 // listed returns a search result that links to the only account, or else to the page that lists them all.
 func (h holder) listed() listed {
-	out := listed{Customer: h.query(), Text: h.String(), Where: h.domain}
+	out := listed{Customer: h.query(), Text: h.String(), Where: h.domain, of: h.customer}
 	switch {
 	case len(h.accounts) == 1 && !h.accounts[0].GetOverride():
 		return listedOf(h.domain, h.accounts[0])
@@ -180,6 +170,21 @@ func (h holder) listed() listed {
 	}
 	return out
 }
+
+// linkOfValue returns what a URL keeps of a search for a value: the stored form that its first holder has.
+func linkOfValue(holders []holder) string {
+	if len(holders) == 0 {
+		return ""
+	}
+	if entries := holders[0].entries(); len(entries) == 1 {
+		return entries[0].GetValue()
+	}
+	return holders[0].String()
+}
+
+// nobodyHasTheKeys is the message for keys without a stored form.
+const nobodyHasTheKeys = "No customer has these keys: there is no record, usage or block for them. " +
+	"Check the spelling, and separate pairs with a comma."
 
 // nobodyHasTheValue is the message for a search without results. It does not repeat the value, which may be a secret.
 const nobodyHasTheValue = "No customer has this value: there is no record, usage or block for it. " +

@@ -46,7 +46,9 @@ func (l *searchedLeader) Explain(_ context.Context, q *quoratev1.ExplainRequest)
 		return &quoratev1.ExplainResponse{NoKeyLimits: !hasCustom && !l.isOld}, nil
 	}
 	l.plans.Add(1)
-	limit := &quoratev1.ExplainedLimit{Rule: q.GetDomain() + "/user"}
+	limit := &quoratev1.ExplainedLimit{
+		Rule: q.GetDomain() + "/user", Account: &quoratev1.Account{Key: q.GetDomain() + "|user=ann"},
+	}
 	if hasCustom {
 		limit.Temporary = []*quoratev1.TemporaryLimit{{Limit: "9 per minute"}}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -18,6 +19,10 @@ const keptEdits = 10
 type account struct {
 	Text  string `json:"text"`
 	Where string `json:"where"`
+	// Link is the query that the page's URL may have: see stored.go.
+	Link string `json:"link"`
+	// Digests says why Text has a digest in place of a value, if it has one.
+	Digests string `json:"digests,omitempty"`
 	// Nobody is set if the coordinators have no data on the customer. The page then shows only this message.
 	Nobody string `json:"nobody,omitempty"`
 	// Kind is "budget" or "meter". It is empty if the keys do not identify a single one, and the fields that describe a
@@ -133,6 +138,24 @@ func describeAccount(resp *quoratev1.GetCustomerResponse, temporary string) acco
 	return out
 }
 
+// describeDigests says why each of a customer's digests is one. set may be nil.
+func describeDigests(set *rules.Set, c customer) string {
+	var all []string
+	for _, e := range c.entries() {
+		if rules.DigestIn(e.GetValue()) == "" || !set.HasDomain(c.domain) {
+			continue
+		}
+		why := "it is longer than 256 bytes"
+		if _, hasRule := set.EntryKeys(c.domain)[e.GetKey()]; !hasRule {
+			why = "no rule has that key, so it could be a secret"
+		} else if set.Root(c.domain).Hides(e.GetKey()) {
+			why = "the rules hash it"
+		}
+		all = append(all, "The value of "+visible(e.GetKey())+" is shown as its digest, because "+why+".")
+	}
+	return strings.Join(all, " ")
+}
+
 // describePlan describes the customer's limit, and where it is defined. temporary is from describeTemporaryLimit.
 func describePlan(c *quoratev1.Customer, temporary string) string {
 	b := usageOf(c)
@@ -179,6 +202,9 @@ func figures(c *quoratev1.Customer) []figure {
 	all := []figure{{"Used", amount(spent(b)), "of " + number(c.GetLimit())}, prepaid, remaining}
 	if c.GetLimit() > 0 {
 		all[0].Note += " (" + percent(usedOf(b)) + ")"
+	}
+	if paid := c.GetPeriod().GetFromBalance(); paid > 0 {
+		all[0].Note += ", plus " + amount(paid) + " from the balance"
 	}
 	if c.GetHeld() > 0 {
 		all[0].Note += "; " + sayHeld(b)

@@ -8,6 +8,8 @@
 // serve it: each coordinator, `quoratectl console` with the certificate of its user, quorate-dev and the demo.
 // It only reads. Just the last two have buttons, see Faults.
 //
+// No answer repeats a typed text that could be a secret: see stored.go.
+//
 // Nothing in the page is made from text: all values are set as text of elements, and the
 // Content-Security-Policy forbids everything that does not come from this package.
 package console

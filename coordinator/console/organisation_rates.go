@@ -18,6 +18,8 @@ const maxPlans = 12
 type rateLimit struct {
 	// keyName is the name that the limit has in keys.
 	keyName string
+	// key is set if the leader has explained the limit.
+	key quota.Key
 	// keys holds the limit's keys beyond the customer's, such as the plan.
 	keys  customer
 	terms string
@@ -146,6 +148,7 @@ func explainedRate(set *rules.Set, l *quoratev1.ExplainedLimit) (rateLimit, bool
 	limit := limits[i]
 	period := periodOf(limit.Unit.String(), limit.Multiplier)
 	out := rateLimit{terms: formatLimit(float64(limit.RequestsPerUnit), period), keyName: limit.KeyName()}
+	out.key = quota.Key(l.GetAccount().GetKey())
 	ruleTerms := out.terms
 	for _, t := range l.GetTemporary() {
 		if t.GetLimit() == "" || t.GetNoEffect() != "" { // a reset has no limit
@@ -180,7 +183,7 @@ func (s *Server) activeKeys(ctx context.Context, find string) ([]*quoratev1.KeyA
 func recentRates(active []*quoratev1.KeyActivity, owner customer) (all []recentRate) {
 	for _, k := range active {
 		id, err := rules.DecodeKey(quota.Key(k.GetKey()))
-		if err != nil || k.GetBudget() != nil || id.Domain != owner.domain {
+		if err != nil || k.GetBudget() != nil || isBlockedKey(k) || id.Domain != owner.domain {
 			continue
 		}
 		keys := map[string]string{}

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
@@ -30,8 +31,8 @@ type state struct {
 	Try     string      `json:"try,omitempty"`
 	// Rule is the rule that the chart shows if there is no Limit.
 	Rule string `json:"rule,omitempty"`
-	// Linkable is set if the search text may stand in the URL.
-	Linkable bool `json:"linkable"`
+	// Link is what the URL may keep of the search text: see stored.go.
+	Link string `json:"link"`
 }
 
 type coordinator struct {
@@ -61,6 +62,8 @@ type key struct {
 	Terms    string `json:"terms,omitempty"`
 	// Meter says that the key has no limit, so that Used means nothing.
 	Meter bool `json:"meter,omitempty"`
+	// Blocked says that the line counts the blocked requests of a descriptor, and is that of no limit.
+	Blocked bool `json:"blocked,omitempty"`
 	// ServesOverage says that its budget denies nothing when it is used up.
 	ServesOverage bool `json:"serves_overage,omitempty"`
 	// Regions had requests for it in the last minute.
@@ -123,7 +126,7 @@ const maxKeys = 200
 func (s *Server) activityOfPage(r *http.Request) (_ *quoratev1.ActivityResponse, err error) {
 	n, _ := strconv.Atoi(r.FormValue("limit")) // 0 is the default
 	q := &quoratev1.ActivityRequest{
-		Key: keyOf(r, "key"), Sort: r.FormValue("sort"), Find: r.FormValue("find"), Limit: int32(min(max(n, 0), maxKeys)),
+		Key: keyOf(r, "key"), Sort: r.FormValue("sort"), Find: typedText(r), Limit: int32(min(max(n, 0), maxKeys)),
 	}
 	if len(q.GetKey()) == 0 {
 		q.Key, err = s.defaultKey(r.Context(), keyOf(r, "shown"))
@@ -142,18 +145,19 @@ func (s *Server) defaultKey(ctx context.Context, shown []byte) ([]byte, error) {
 	if s.cfg.Featured != "" {
 		return []byte(s.cfg.Featured), nil
 	}
-	q := &quoratev1.ActivityRequest{Key: shown, Sort: "denied"}
+	q := &quoratev1.ActivityRequest{Key: shown, Sort: "denied", Limit: maxKeys}
 	a, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Activity, q)
-	if err != nil || len(a.GetKeys()) == 0 {
+	keys := slices.DeleteFunc(a.GetKeys(), isBlockedKey) // they have no limit to draw
+	if err != nil || len(keys) == 0 {
 		return nil, err
 	}
 	denied := (*quoratev1.KeyActivity).GetDenied
 	isReallyDenied := func(k *quoratev1.KeyActivity) bool { return math.Round(reallyDenied(k)) > 0 }
-	if slices.ContainsFunc(a.GetKeys(), isReallyDenied) {
+	if slices.ContainsFunc(keys, isReallyDenied) {
 		denied = reallyDenied
 	}
 	byDenied := func(x, y *quoratev1.KeyActivity) int { return cmp.Compare(denied(x), denied(y)) }
-	most := slices.MaxFunc(a.GetKeys(), byDenied)
+	most := slices.MaxFunc(keys, byDenied)
 	switch {
 	case math.Round(denied(most)) == 0:
 		return nil, nil
@@ -208,17 +212,35 @@ func (s *Server) state(w http.ResponseWriter, r *http.Request) {
 	for _, one := range a.GetRegions() {
 		out.Regions = append(out.Regions, s.region(one, charted, a.GetChart().GetKey().GetBudget()))
 	}
-	var shown []string
 	for _, k := range a.GetKeys() {
 		out.Keys = append(out.Keys, keyFrom(k))
-		shown = append(shown, k.GetDescriptor_())
 	}
 	for _, t := range a.GetRules() {
 		out.Rules = append(out.Rules, ruleTotalFrom(t))
-		shown = append(shown, t.GetRule())
 	}
-	out.Linkable = s.isLinkable(r.Context(), r.FormValue("find"), shown...)
+	out.Link = s.linkOfList(r.Context(), typedText(r), out)
 	answer(w, out)
+}
+
+// linkOfList returns what a URL keeps of a search in the list: the part of a listed key or rule that equals it, or else
+// the only key that it has found, as a secret does.
+func (s *Server) linkOfList(ctx context.Context, text string, found state) string {
+	if text == "" {
+		return ""
+	}
+	if set, _ := s.rules(ctx); !hasSecrets(set) { // the set is nil after an error
+		return text
+	}
+	isListed := slices.ContainsFunc(found.Keys, func(k key) bool { return strings.Contains(k.Text, text) })
+	isRule := slices.ContainsFunc(found.Rules, func(t ruleTotal) bool { return strings.Contains(t.Rule, text) })
+	isAnother := func(k key) bool { return k.Text != found.Keys[0].Text }
+	switch {
+	case isListed || isRule:
+		return text
+	case len(found.Keys) > 0 && !slices.ContainsFunc(found.Keys, isAnother):
+		return found.Keys[0].Text
+	}
+	return ""
 }
 
 // region describes a region, with its part of the chart. b is nil unless that shows a budget.
@@ -281,6 +303,10 @@ func keyFrom(k *quoratev1.KeyActivity) key {
 	}
 	out.Label = labelOf(k)
 	out.takeTerms(k.GetDomain(), k.GetBudget())
+	if isBlockedKey(k) {
+		out.Blocked = true
+		out.Terms = "block or ban"
+	}
 	return out
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/coordinator/console/verdict"
 	"github.com/quorate/quorate/coordinator/quota"
+	"github.com/quorate/quorate/coordinator/quota/protoconv"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
 )
 
@@ -41,6 +42,9 @@ func sayUse(b *quoratev1.BudgetUsage, suffix string) string {
 		return amount(spent(b)) + " are counted"
 	}
 	used := fmt.Sprintf("%s of %s are used%s", amount(spent(b)), number(tokens(b.GetLimitMicrotokens())), suffix)
+	if paid := protoconv.TotalFromBalance(b).Float(); paid > 0 {
+		used += ", plus " + amount(paid) + " from the balance"
+	}
 	if balance(b) > 0 && left(b) > 0 {
 		return fmt.Sprintf("%s, and %s are left with the balance of %s", used, amount(left(b)), amount(balance(b)))
 	}

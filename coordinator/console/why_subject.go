@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/coordinator/console/verdict"
+	"github.com/quorate/quorate/coordinator/core/activity"
 	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/rules"
 	quoratev1 "github.com/quorate/quorate/proto/quorate/v1"
@@ -19,7 +20,6 @@ const domainsAtOnce = 16
 type subject struct {
 	domain    string
 	entries   []*quoratev1.Entry
-	text      string // for people, without secrets
 	customer  string // the query of their page, if the explanation has no budget that leads there
 	explained *quoratev1.ExplainResponse
 	activity  *quoratev1.ActivityResponse // nil if it was not asked for yet
@@ -35,18 +35,25 @@ func (s *Server) subjectOfKey(ctx context.Context, id []byte) (sub subject, err 
 		id = chart.GetKey().GetKey() // it has another key since a reset, and in each fixed window
 	}
 	sub.domain, sub.entries = descriptorOf(quota.Key(id))
-	sub.explained, err = ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Explain, &quoratev1.ExplainRequest{Key: id})
+	q := &quoratev1.ExplainRequest{Key: id}
+	if activity.IsBlocked(quota.Key(id)) {
+		q = &quoratev1.ExplainRequest{Domain: sub.domain, Entries: sub.entries}
+	}
+	sub.explained, err = ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Explain, q)
 	return sub, err
 }
 
 // subjectOfText explains a text like "account=acme, path=/" in the domain before it, or else in the most relevant one.
 // set must have a domain.
 func (s *Server) subjectOfText(ctx context.Context, set *rules.Set, text string) (subject, error) {
-	domains, typed := readTyped(set, text)
+	domains, entries := readTyped(set, text)
+	domains = domainsFor(set, domains, entries)
+	if err := checkDigests(set, domains, entries); err != nil {
+		return subject{}, err
+	}
 	var all []subject
-	for some := range slices.Chunk(domainsFor(set, domains, typed), domainsAtOnce) {
+	for some := range slices.Chunk(domains, domainsAtOnce) {
 		found, err := askEach(some, func(domain string) (subject, error) {
-			entries := s.concealed(ctx, set, domain, typed)
 			q := &quoratev1.ExplainRequest{Domain: domain, Entries: entries}
 			x, err := ask(ctx, s.cfg.Cluster, quoratev1.AdminClient.Explain, q)
 			return subject{domain: domain, entries: entries, explained: x}, err
@@ -57,21 +64,19 @@ func (s *Server) subjectOfText(ctx context.Context, set *rules.Set, text string)
 		all = append(all, found...)
 	}
 	sub := slices.MaxFunc(all, func(a, b subject) int { return relevance(a.explained) - relevance(b.explained) })
-	shown := shownCustomer(set, sub.domain, sub.entries)
-	sub.text = shown.String()
 	if sub.explained.GetIncomplete() {
-		return s.completeSubject(ctx, sub, shown)
+		return s.completeSubject(ctx, set, sub)
 	}
 	return sub, nil
 }
 
 // completeSubject handles keys that match no rule by themselves, like org=acme without a plan. If they name an account,
 // it explains that, as a click in the list does. Of several, it takes the one that is nearest to its limit.
-func (s *Server) completeSubject(ctx context.Context, sub subject, c customer) (subject, error) {
-	accounts, _, _ := s.accountsBelow(ctx, c.domain, c.entries()) // without them, the first answer stands
-	if len(accounts) > 0 {
-		sub.customer = c.query()
-	}
+func (s *Server) completeSubject(ctx context.Context, set *rules.Set, sub subject) (subject, error) {
+	shown := shownCustomer(set, sub.domain, sub.entries)
+	accounts, _, _ := s.accountsBelow(ctx, sub.domain, shown.entries()) // without them, the first answer stands
+	c, _ := storedInAccounts(accounts).formOf(set, shown)
+	sub.customer = c.query()
 	accounts = slices.DeleteFunc(accounts, func(b *quoratev1.BudgetUsage) bool {
 		return b.GetMeter() || b.GetOverride() || !maps.Equal(b.GetKeys(), c.keys)
 	})
@@ -80,6 +85,25 @@ func (s *Server) completeSubject(ctx context.Context, sub subject, c customer) (
 	}
 	byUse := func(a, b *quoratev1.BudgetUsage) int { return cmp.Compare(usedOf(a), usedOf(b)) }
 	return s.subjectOfKey(ctx, []byte(slices.MaxFunc(accounts, byUse).GetKey()))
+}
+
+// lookUpSubject returns the stored keys that concern a subject, or the limit that decides it. l may be nil.
+func (s *Server) lookUpSubject(
+	ctx context.Context, set *rules.Set, sub subject, l *quoratev1.ExplainedLimit,
+) (storedKeys, error) {
+	all := storedInExplanation(sub.explained)
+	if chart := sub.activity.GetChart(); chart != nil {
+		return append(all, customerOfKey(quota.Key(chart.GetKey().GetKey())).keys), nil
+	}
+	c := customerWith(sub.domain, sub.entries)
+	if l.GetAccount() != nil { // it has the values as the rules count them
+		c = customerOfKey(quota.Key(l.GetAccount().GetKey()))
+	}
+	all, err := s.lookUp(ctx, set, c, all)
+	if isRefusal(err) {
+		return all, nil
+	}
+	return all, err
 }
 
 // domainsFor returns the domains whose rules use a key of the entries, or all if none does.

@@ -202,7 +202,7 @@ func (w verdicts) checkThatNoSecretIsRepeated() {
 			text := fmt.Sprintf(form, secret)
 			for _, route := range []string{"why", "accounts", "state", "bans"} {
 				have := w.page(route, "find", text)
-				if strings.Contains(have, "s3cr3t") || strings.Contains(have, `"linkable":true`) {
+				if strings.Contains(have, "s3cr3t") {
 					w.t.Errorf("%s for %q: have %s", route, text, have)
 				}
 			}

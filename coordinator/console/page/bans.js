@@ -1,28 +1,29 @@
-// The "Bans" card, and the ban markers for the displayed keys.
+// The "Bans" card, and the marks of the displayed keys that are blocked or banned.
 import { $, failed, get, html, lines, linkTo, number, say } from './dom.js'
 import { pager } from './pager.js'
 
-// Each request makes the leader list all bans, so they are polled less often than the statistics.
-const pollIntervalMs = 3000
-let lastPollAt = -Infinity, inFlight = false
+// Each request makes the leader list all blocks and bans, so they are polled less often than the statistics. There can
+// be tens of thousands, so the pause grows with the time of an answer.
+const minPauseMs = 3000, pausePerAnswer = 10
+let nextPollAt = -Infinity, inFlight = false
 let query = { keys: '', find: '', page: 0 }
-/** @type {Record<string, string>} */
-let banned = {}
+/** @type {Record<string, { word: string, says: string }>} */
+let marks = {}
 
 /**
- * banOf returns a sentence about the ban that denies a key, or ''.
- * @type {(id: string) => string}
+ * markOf returns a word and a sentence for the block or ban that denies a key, if there is one.
+ * @type {(id: string) => { word: string, says: string } | undefined}
  */
-export const banOf = id => banned[id] ?? ''
+export const markOf = id => marks[id]
 
 /**
- * followBans keeps the card and banOf up to date, in the background.
+ * followBans keeps the card and markOf up to date, in the background.
  * @type {(ids: string[], find: string) => void}
  */
 export function followBans(ids, find) {
   const isNewSearch = find !== query.find
   query = { keys: ids.join(' '), find, page: isNewSearch ? 0 : query.page }
-  if (!inFlight && (isNewSearch || performance.now() - lastPollAt >= pollIntervalMs)) poll()
+  if (!inFlight && (isNewSearch || performance.now() >= nextPollAt)) poll()
 }
 
 const showPages = pager($('bans-pages'), by => {
@@ -32,14 +33,15 @@ const showPages = pager($('bans-pages'), by => {
 
 let latestRequest = 0
 async function poll() {
-  const request = ++latestRequest
+  const request = ++latestRequest, began = performance.now()
   inFlight = true
   const response = await get('bans', query).catch(failed)
   if (request !== latestRequest) return
   inFlight = false
-  lastPollAt = performance.now()
+  const now = performance.now()
+  nextPollAt = now + Math.max(minPauseMs, response.problem ? 0 : pausePerAnswer * (now - began))
   if (response.problem) return say($('bans-say'), 'This list may be out of date: no leader has answered.')
-  banned = response.keys
+  marks = response.keys
   query.page = response.page
   draw(response)
 }

@@ -1,10 +1,10 @@
 import { $, failed, fill, get, html, lines, linkTo, say, showError } from './dom.js'
 import { bar, drawOrganisation, labelled } from './organisation.js'
 import { pager } from './pager.js'
-import { allowInURL, currentView, keepView } from './view.js'
+import { currentView, keepView, setLink } from './view.js'
 import { time } from './words.js'
 
-// The URL identifies a customer, or a search. Hashed values may appear in it only as digests.
+// The URL identifies a customer, or a search. A person may have written it, so the server's answer replaces it.
 const params = new URLSearchParams(location.search)
 const keys = [...params].filter(([name]) => name.startsWith('key.')).map(([name, value]) => `${name.slice(4)}=${value}`)
 
@@ -57,6 +57,8 @@ function draw(a) {
   say($('where'), a.where)
   say($('title'), a.text)
   say($('says'), a.says)
+  $('digests').hidden = !a.digests
+  say($('digests'), a.digests ?? '')
   const [word, bad] = standing(a)
   say($('standing'), word)
   $('standing').classList.toggle('warn', bad)
@@ -94,12 +96,18 @@ function drawBudget(a) {
   say($('edits-say'), a.edits_say)
 }
 
+function replaceQuery(query) {
+  const search = query ? '?' + query : ''
+  if (search !== location.search) history.replaceState(null, '', location.pathname + search)
+}
+
 let timer, lastSuccessAt = null, polling = keys.length > 0
 async function poll() {
   clearTimeout(timer)
   if (!polling) return
   const response = await ask('account', params)
   if (!polling) return
+  if (!response.problem || response.refused && lastSuccessAt === null) replaceQuery(response.link)
   document.body.classList.toggle('lost', !!response.problem)
   if (!response.problem) {
     lastSuccessAt = performance.now()
@@ -134,8 +142,8 @@ async function search(find, domain, { refusal, isStep = false, pages = [{ page: 
   if (only) $('find').value = history.state?.find ?? '' // Back may show this page as it is now
   if (only) return location[isStep ? 'assign' : 'replace']('customer?' + accounts[0].customer)
   polling = false
+  if (!response.problem || response.refused) setLink('find', find, response.link)
   if (!refusal) keepView({ domain, find, pages: pages.length > 1 ? JSON.stringify(pages) : '' }, isStep)
-  if (response.linkable) allowInURL(find)
   document.title = 'Customers · quorate'
   showDomains(response.domains ?? [], domain)
   showAccount(false)

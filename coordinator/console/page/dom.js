@@ -33,13 +33,14 @@ export function fill(element, items, key, create, update = () => {}) {
 export const lines = (id, items, create) =>
   fill($(id), items.map((item, i) => ({ item, key: i + JSON.stringify(item) })), x => x.key, x => create(x.item))
 
-// get asks the server of the page, which also serves this file. A search text may be a secret, so it stays out of the URL.
+// get asks the server of the page, which also serves this file. A search text may be a secret, and so may the
+// keys of a link that a person has written, so they stay out of the URL.
 export async function get(path, query = {}) {
   const form = new URLSearchParams(query), signal = AbortSignal.timeout(8000)
-  const answer = form.get('find')
+  const answer = form.get('find') || [...form.keys()].some(name => name.startsWith('key.'))
     ? await fetch(new URL(path, import.meta.url), { method: 'POST', body: form, signal })
     : await fetch(new URL(path + '?' + form, import.meta.url), { signal })
-  if (!answer.ok) throw new Error(await answer.text())
+  if (!answer.ok) throw Object.assign(new Error(await answer.text()), { status: answer.status })
   return answer.json()
 }
 

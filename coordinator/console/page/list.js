@@ -1,5 +1,5 @@
 import { $, every, fill, html, linkTo, list, number, say } from './dom.js'
-import { banOf, followBans } from './bans.js'
+import { followBans, markOf } from './bans.js'
 import { pager } from './pager.js'
 import { absent } from './words.js'
 
@@ -54,8 +54,12 @@ export function restoreList(view) {
 export const question = () => ({ sort: sortedBy() === 'rules' ? 'asked' : sortedBy(), find, page, limit: (page + 1) * pageSize + 1 })
 
 // The panel is asked at other moments than the list. The row of its key shows its figures, so that the two agree.
-let explained = null
-export const agreeWith = key => { explained = key }
+// It also reads pairs in any order, so its key is the result of a search that the leader's list has missed.
+let explained = null, explainedText = ''
+export function agreeWith(key, text) {
+  explained = key
+  explainedText = text
+}
 export const usedOf = key => explained?.id === key.id ? explained.used : key.used
 
 // keep gives the places of keys that are gone to new ones.
@@ -80,7 +84,8 @@ export function drawList(state, now) {
   if (rules) watchBans([])
   if (rules) return drawRules(pageOf(state.rules.filter(r => r.rule.toLowerCase().includes(find.toLowerCase())), state.asked), lacks)
 
-  const keys = pageOf(state.keys, state.asked), query = [sort, find, state.asked.page].join('\n')
+  const matching = !state.keys.length && explained && explainedText === find ? [explained] : state.keys
+  const keys = pageOf(matching, state.asked), query = [sort, find, state.asked.page].join('\n')
   const newFirst = keys.length > 0 && !order.some(k => k.id === keys[0].id)
   if (query !== asked || now - ordered >= 5000 || newFirst) {
     order = query === asked && $('keys').matches(':hover, :has(:focus-visible)') ? keep(order, keys) : keys
@@ -102,17 +107,18 @@ export function drawList(state, now) {
     say(limit.firstChild, k.terms ?? every(k.amount, k.every))
     say(limit.lastChild, [k.label, k.shadow && 'shadow mode'].filter(Boolean).join(', '))
     used.firstChild.style.setProperty('--used', k.used * 100 + '%')
-    const ban = banOf(k.id)
-    used.title = ban
-    used.firstChild.hidden = !!(k.meter || ban)
-    used.lastChild.classList.toggle('banned', !!ban)
-    say(used.lastChild, ban ? 'Banned' : k.meter ? 'no limit' : Math.round(k.used * 100) + ' %')
+    const mark = markOf(k.id)
+    used.title = mark?.says ?? ''
+    used.firstChild.hidden = !!(k.meter || k.blocked || mark)
+    used.lastChild.classList.toggle('blocked', !!mark)
+    say(used.lastChild, mark?.word ?? (k.blocked ? '' : k.meter ? 'no limit' : Math.round(k.used * 100) + ' %'))
     drawDenied(denied, k)
   })
   markSelected(selected)
-  const below = rows.some(k => k.denied && k.used <= .97 && !banOf(k.id))
+  const below = rows.some(k => k.denied && k.used <= .97 && !k.blocked && !markOf(k.id))
     ? ' A key below 100 % has denials if it was full earlier, if a region had used its share, or if a request was too large: select it to see which.' : ''
-  const hits = rows.some(k => k.denied) ? ' A request counts with its cost in hits.' : ''
+  const blocked = rows.some(k => k.blocked) ? ', and a blocked one as one hit' : ''
+  const hits = rows.some(k => k.denied) ? ` A request counts with its cost in hits${blocked}.` : ''
   const digests = rows.some(k => /=[0-9a-f]{32}(,|$)/.test(k.text))
     ? ' A value is shown as its digest if its rule hashes it, or if it is longer than 256 bytes.' : ''
   say($('found'), (rows.length ? find ? 'Matching keys that were used lately, or whose limits have not refilled yet.'

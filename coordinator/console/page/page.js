@@ -1,13 +1,12 @@
 import { $, every, failed, fill, get, html, list, number, say, showError } from './dom.js'
-import { banOf } from './bans.js'
-import { blockOf } from './block.js'
+import { markOf } from './bans.js'
 import { ceiling, draw, group, unitOf, width } from './chart.js'
 import { History } from './history.js'
 import { agreeWith, drawList, listView, markSelected, onChoice, onTurn, question, restoreList, typed, usedOf } from './list.js'
 import { sayTraffic, trafficOfKey, trafficOfRule } from './traffic.js'
 import { showOutage } from './outage.js'
 import { showShadow } from './shadow.js'
-import { allowInURL, currentView, keepView } from './view.js'
+import { currentView, keepView, setLink } from './view.js'
 import { drawReason } from './why.js'
 import { absent, happens, health, leaderless, missing, shadowNote, time, versions } from './words.js'
 
@@ -17,6 +16,7 @@ let state = null          // the last answer of a leader
 let chosen = ''           // the key that the user has chosen, '' for the default: the most denied one, or the busiest
 let selected = ''         // the key that is shown, '' if the chart shows a rule or nothing
 let entered = null        // what the user has asked about with Enter
+let uncharted = null      // the answer to that, if it has no key to chart
 let heard = performance.now() // when a leader answered last
 let charted = 0           // when an answer had a chart, or came from a new leader
 
@@ -42,7 +42,7 @@ function show(news, now) {
   if (news.asked.key !== chosen) return // the user has chosen another key meanwhile
   $('demo').hidden = !news.faults
   if (news.problem) return lost(news, now)
-  if (news.linkable) allowInURL(news.asked.find)
+  setLink('find', news.asked.find, news.link)
   heard = now
   document.body.classList.remove('lost')
   showError('')
@@ -54,17 +54,21 @@ function show(news, now) {
   showOutage(news, 0)
   showShadow(news.regions)
   crew(state)
-  if (news.limit || !chosen) select(state.limit?.id ?? '')
+  if (entered && uncharted) select('')
+  else if (news.limit || !chosen) select(state.limit?.id ?? '')
   drawList(news, now)
   const limit = state.limit
-  $('back').hidden = !chosen
+  $('back').hidden = !chosen && !entered
+  if (entered && uncharted) return noChart(uncharted)
   if (!limit) return state.rule ? rule(state.rule, now) : empty()
   say($('name'), limit.label ? `${limit.label} · ${limit.text}` : limit.text)
   const kind = kinds[limit.enforcement] ?? 'Global limit'
   const noun = limit.budget ? ' ' : limit.amount === 1 ? ' request ' : ' requests ' // budgets often count tokens or money
   say($('title'), limit.budget?.prepaid ? 'Global prepaid balance' : `${kind}: ${every(limit.amount, limit.every).replace(' ', noun)}`)
-  const block = banOf(limit.id) || blockOf(state, now)
-  if (block) return blocked(block)
+  if (limit.blocked) say($('title'), 'Blocked requests')
+  const mark = markOf(limit.id)
+  if (mark) return blocked(mark.says)
+  if (limit.blocked) return wasBlocked(limit)
   if (limit.meter) return meter(limit)
   if (limit.budget) return budget(limit, state.regions.filter(r => r.joined))
   if (limit.enforcement) return live(trafficOfKey(limit), now)
@@ -148,7 +152,21 @@ function empty() {
 // blocked stands in for the chart of a blocked or banned key, which would show what was admitted before that.
 function blocked(sentence) {
   say($('happens'), sentence)
-  blank('slow', 'Every request is denied', 'Blocked requests do not reach the limit. Choose "By rule" to see how many there are.')
+  blank('slow', 'Every request is denied', 'Blocked requests do not reach the limit. Choose "Most denied hits" to see how many there are.')
+}
+
+// wasBlocked shows the blocked requests of a key whose block is not known, for example because it has ended.
+function wasBlocked(limit) {
+  say($('happens'), 'Blocked requests do not reach a limit.')
+  blank('slow', `${number(limit.denied)} denied by a block or a ban`, 'in the last minute, across all regions.')
+}
+
+// noChart stands in for the chart while the panel is about something else than the key of a limit.
+function noChart(reason) {
+  say($('name'), reason.text)
+  say($('title'), 'Limits')
+  say($('happens'), '')
+  blank('empty', 'No chart for this question', 'The answer is under "Is this denied?".')
 }
 
 // slow shows a limit by the hour or day. It changes too slowly for a chart of two minutes.
@@ -233,24 +251,30 @@ function restore() {
   restoreList(view)
   chosen = view.key ?? ''
   entered = view.ask || null
+  uncharted = null
   if (chosen) select(chosen)
   return poll().then(() => again())
 }
 
 // The reason is asked for when a key is selected, and again while it is shown.
 let explaining = 0, answered = 0
+const unanswered = e => ({ text: '', failed: true, says: [`Unknown. ${e.status === 503 ? e.message.trim() : failed(e).cause}`] })
 async function why(aloud) {
   const turn = ++explaining, query = entered ? { find: entered } : { key: selected }
   const reason = entered || selected
-    ? await get('why', query).catch(() => ({ text: '', says: ['Unknown: no leader has answered.'] }))
+    ? await get('why', query).catch(unanswered)
     : { text: '', says: ['Select a key in the list, or type one in the search box and press Enter.'] }
   if (turn !== explaining) return
   answered = turn
-  if (reason.linkable) allowInURL(query.find)
-  agreeWith(reason.row)
+  if (!reason.failed) setLink('ask', query.find, reason.link)
+  agreeWith(reason.row, query.find)
   drawList(state, performance.now())
   drawReason(reason)
-  if (entered && reason.chart && reason.chart !== chosen) chart(reason.chart, false)
+  if (entered && !reason.failed) {
+    const hadChart = !uncharted
+    uncharted = reason.chart ? null : reason
+    if ((reason.chart ?? '') !== chosen || hadChart !== !uncharted) chart(reason.chart ?? '', false)
+  }
   if (aloud) say($('answered'), [reason.text, reason.says[0]].filter(Boolean).join(': '))
 }
 const again = aloud => { if (!document.hidden && state) why(aloud) }
@@ -309,6 +333,7 @@ $('find').onkeydown = e => {
   clearTimeout(typing)
   typed()
   entered = $('find').value.trim()
+  uncharted = null
   remember(!isTyping)
   isTyping = false
   poll()

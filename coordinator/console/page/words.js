@@ -21,8 +21,10 @@ export const missing = news => leaderless(news.coordinators)
 export function health(state) {
   const cut = state.regions.filter(r => r.away && r.joined), goes = state.regions.filter(leaving)
   if (goes.length) return [`Partitioning ${list(goes.map(r => r.name))} …`, true]
-  if (cut.length === 1) return [`${cut[0].name} has been partitioned for ${time(cut[0].away)} and serves its own share`, true]
-  if (cut.length > 1) return [`${list(cut.map(r => r.name))} are partitioned and serve their own shares`, true]
+  // The leader cannot tell a partitioned region from one that is down. Only the button of a demo can.
+  if (cut.length === 1 && cut[0].cut) return [`${cut[0].name} has been partitioned for ${time(cut[0].away)} and serves its own share`, true]
+  if (cut.length === 1) return [`${cut[0].name} has been unreachable for ${time(cut[0].away)}`, true]
+  if (cut.length > 1) return [`${list(cut.map(r => r.name))} are unreachable`, true]
   const down = state.coordinators.filter(c => c.state === 'stopped')
   if (down.length) return [`${list(down.map(c => c.name))} ${down.length > 1 ? 'are' : 'is'} unreachable. Limits are still enforced`, true]
   const joined = state.regions.filter(r => r.joined)
@@ -52,14 +54,14 @@ function sentence(state, { names, seconds }, unit) {
   const per = n => `${calm(n * unit.scale)}${unit.text}`, part = n => share(n * unit.scale) + unit.text
   const cut = state.regions.filter(r => r.away && r.joined), goes = state.regions.filter(leaving)
   if (goes.length) return ['failed', `The coordinators will detect it in a few seconds. ${list(goes.map(r => r.name))} can keep serving requests.`]
-  if (cut.length > 1) return ['failed', 'Each of them may admit its own share until it reconnects. The others share the rest.']
+  if (cut.length > 1) return ['failed', 'Each of them that is still running may admit up to its own share until it reconnects. The others share the rest.']
   if (cut.length) {
     const [r] = cut
     // Together the regions have more than the limit only if this one still has a part of a higher one.
     if (sum(state.regions.map(r => r.part)) > state.limit.rate * 1.01) return ['failed', `${r.name} has not received the new limit, and may admit ${part(r.part)} until it reconnects.`]
     return ['failed', r.keeps > 0.5 && r.part > r.own * 1.05
       ? `${r.name} keeps its ${part(r.part)} for ${time(r.keeps)} more, then it has ${part(r.own)} until it reconnects.`
-      : `${r.name} may admit ${part(r.part)} until it reconnects. The others share the rest.`]
+      : `If ${r.name} is running, it may admit up to ${part(r.part)} until it reconnects. The others share the rest.`]
   }
   const now = seconds.at(-1), before = seconds.at(-10) ?? seconds[0], rate = state.limit.rate
   if (!now || sum(now.admitted) + now.denied === 0) return ['idle', 'There is no traffic. Each region keeps a share, and enforces it locally.']
@@ -84,7 +86,7 @@ export function shadowNote({ denied, shadow, shadow_denied }) {
 // says is the line below a region's name.
 export function says(region, admitted, denied, unit) {
   if (!region.joined) return 'has no agent yet'
-  if (region.away) return region.keeps > 0.5 && region.part > region.own * 1.05 ? `partitioned, keeps it for ${time(region.keeps)}` : 'partitioned, denials unknown'
+  if (region.away) return region.keeps > 0.5 && region.part > region.own * 1.05 ? `unreachable, keeps it for ${time(region.keeps)}` : 'unreachable, denials unknown'
   if (leaving(region)) return 'is being partitioned'
   if (denies(denied, unit) || denied > admitted) return `denies ${calm(denied * unit.scale)}${unit.text}`
   return `uses ${calm(admitted * unit.scale)}${unit.text}`
