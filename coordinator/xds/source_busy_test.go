@@ -130,9 +130,10 @@ func TestARepeatedSnapshotIsAnsweredWithoutBeingRead(t *testing.T) {
 	server := grpc.NewServer()
 	discoveryv3.RegisterAggregatedDiscoveryServiceServer(server, script)
 	var changes atomic.Int64
-	c := &client{Server{Address: listener.Addr().String()}, slog.New(slog.DiscardHandler), func(func(*state)) {
-		changes.Add(1)
-	}}
+	c := &client{
+		Server: Server{Address: listener.Addr().String()}, log: slog.New(slog.DiscardHandler),
+		set: func(func(*state)) { changes.Add(1) },
+	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	running.Go(func() { _ = server.Serve(listener) })

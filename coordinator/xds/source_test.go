@@ -221,6 +221,22 @@ func TestALostConnectionIsNoConflict(t *testing.T) {
 	r.await("", "requests_per_unit: 2")
 }
 
+func TestAStandbyWithoutRulesIsLeft(t *testing.T) {
+	t.Parallel()
+	standby, elected := xdstest.New(t, nil), xdstest.New(t, nil)
+	elected.Set(DefaultNode, xdstest.Listener("http", xdstest.Route(t, "shop", "user=1")))
+	service, err := netproxy.Listen(netproxy.Config{Target: standby.Address})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(service.Close)
+	r := watch(t, Server{Address: service.Addr(), Node: DefaultNode})
+	r.await("sends no rules")
+	service.SetTarget(elected.Address) // only for new connections
+	r.forbidden = "no connection"
+	r.await("", "requests_per_unit: 1")
+}
+
 // awaitRulesOfAll waits until the rules of every server count.
 func awaitRulesOfAll(r *reader) {
 	for range r.changed {
