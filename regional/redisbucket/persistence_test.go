@@ -27,9 +27,11 @@ func TestTheReportFollowsAppendonly(t *testing.T) {
 		t.Error("a server that hides the setting is reported")
 	}
 
-	elastiCache := openAt(t, hostedtest.Service{OS: "Amazon ElastiCache"}.Run(t, r.Addr()), nil)
-	state(t, elastiCache)
-	if elastiCache.Report().NoPersistence {
-		t.Error("ElastiCache is reported, where nobody can turn the setting on")
+	for _, name := range []string{"Amazon ElastiCache", "Amazon MemoryDB"} {
+		hosted := openAt(t, hostedtest.Service{OS: name}.Run(t, r.Addr()), nil)
+		state(t, hosted)
+		if hosted.Report().NoPersistence {
+			t.Errorf("%s is reported, where nobody can turn the setting on", name)
+		}
 	}
 }
