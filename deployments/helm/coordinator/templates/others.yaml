@@ -57,6 +57,8 @@ metadata:
   name: {{ quote $pod }}
   labels: {{ $labels }}
   annotations:
+    {{- /* ExternalDNS reads the first annotation since 0.22, and the second one before. */}}
+    external-dns.kubernetes.io/hostname: {{ $pod }}.{{ $.Values.domain }}
     external-dns.alpha.kubernetes.io/hostname: {{ $pod }}.{{ $.Values.domain }}
     {{- range $key, $value := $.Values.loadBalancerAnnotations }}
     {{ quote $key }}: {{ ternary (toJson $value) $value (kindIs "float64" $value) | quote }}

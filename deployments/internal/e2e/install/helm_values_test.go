@@ -74,7 +74,10 @@ func TestValuesReachTheirObjects(t *testing.T) {
 			"QUORATE_WEBHOOK_SECRET valueFrom: secretKeyRef: key: secret name: hook", "containerPort: 7690",
 		}},
 		{coordinator["Service/q-api"], []string{"port: 7690"}},
-		{coordinator["Service/q-0"], []string{"port: 7690"}},
+		{coordinator["Service/q-0"], []string{
+			"port: 7690", "external-dns.kubernetes.io/hostname: q-0.example.com",
+			"external-dns.alpha.kubernetes.io/hostname: q-0.example.com",
+		}},
 		{coordinator["CronJob/q-backup"], placed},
 		{coordinator["CronJob/q-backup"], []string{
 			"claimName: safe", "containers: - image: uploader", "initContainers: - command: - quoratectl",
