@@ -92,6 +92,12 @@ $(CLIENT_TOOLS)/node/installed: deployments/clients/node/package.json
 	cd $(@D) && npm install --cache npm --ignore-scripts --no-package-lock --no-audit --no-fund
 	@touch $@
 
+# The newest npm runs no scripts of a dependency, and no Node comes with it yet.
+$(NEWEST_NPM)/installed:
+	rm -rf $(@D) && mkdir -p $(@D)
+	npm install --prefix $(@D) --no-package-lock --no-audit --no-fund npm@$(NEWEST_NPM:$(CLIENT_TOOLS)/npm-%=%)
+	@touch $@
+
 # The fetch of the newest Node differs from that of the oldest one that the client supports.
 $(NEWEST_NODE)/installed:
 	@command -v micromamba >/dev/null || { echo "The newest Node comes from conda-forge, which needs micromamba."; exit 1; }
@@ -160,5 +166,5 @@ chromium:
 .PHONY: tools proxies systemd
 tools: proxies systemd chromium postgresql pgbouncer $(PROMTOOL) $(ZONES) $(VALKEY)/installed $(REDIS8)/installed $(GATEWAYS)/installed $(LITELLM)/installed
 tools: $(SCHEMATHESIS)/installed $(CLIENT_TOOLS)/python/installed $(CLIENT_TOOLS)/node/installed $(CHART_TOOLS)/installed
-tools: $(NEWEST_NODE)/installed
+tools: $(NEWEST_NODE)/installed $(NEWEST_NPM)/installed
 tools: $(BUF) $(GOLANGCI_LINT) ## Build: install every tool that the other targets need (as root on Debian)

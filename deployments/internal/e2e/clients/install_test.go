@@ -143,14 +143,22 @@ func copyOfNodeFolder(t *testing.T) string {
 	return source
 }
 
+// The README's commands run as they stand, with the oldest and the newest npm.
 func TestNodeClientWorksWhenInstalledFromItsFolder(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	harness.Write(t, dir, "package.json", "{}")
-	harness.Run(t, dir, "npm", "install", "--offline", "--cache", tool(t, "node/npm"), "--no-audit", copyOfNodeFolder(t))
-	const use = `new Client({url: "http://127.0.0.1:8080", domain: "shop", onFailure: "deny"})`
-	harness.Run(t, dir, "node", "--eval", `const { Client } = require("quorate-client"); `+use)
-	harness.Run(t, dir, "node", "--input-type=module", "--eval", `import { Client } from "quorate-client"; `+use)
+	_, steps, _ := strings.Cut(harness.Read(t, "node/README.md"), "```sh\n")
+	steps, _, _ = strings.Cut(steps, "```")
+	newest := tool(t, "npm-12/node_modules/.bin") + ":" + tool(t, "node-26/bin") + ":"
+	for _, before := range []string{"", newest} {
+		dir := t.TempDir()
+		harness.Write(t, dir, "package.json", "{}")
+		script := strings.ReplaceAll(steps, "../quorate/deployments/clients/node", copyOfNodeFolder(t))
+		harness.Run(t, dir, "env", "PATH="+before+os.Getenv("PATH"), "npm_config_offline=true", "npm_config_audit=false",
+			"npm_config_cache="+tool(t, "node/npm"), "sh", "-ec", script)
+		const use = `new Client({url: "http://127.0.0.1:8080", domain: "shop", onFailure: "deny"})`
+		harness.Run(t, dir, "node", "--eval", `const { Client } = require("quorate-client"); `+use)
+		harness.Run(t, dir, "node", "--input-type=module", "--eval", `import { Client } from "quorate-client"; `+use)
+	}
 }
 
 // wantLicence wants the one file that fits a pattern to be the project's licence.
