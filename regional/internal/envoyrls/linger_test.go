@@ -97,7 +97,7 @@ func TestOnlyARecognizedCheckDoesNotLinger(t *testing.T) {
 	} {
 		conn.from = bytes.NewReader(step.wire)
 		io.ReadAll(s)
-		ctx, err := newBouncer(s.queue).tap(caller, info)
+		ctx, err := bouncer{s.queue}.tap(caller, info)
 		if _, have := ctx.(*lingering); have != step.want || err != nil {
 			t.Errorf("%s: it lingers: %t, with the error %v", step.reason, have, err)
 		}

@@ -3,9 +3,7 @@ package envoyrls
 import (
 	"context"
 	"net"
-	"time"
 
-	"golang.org/x/time/rate"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
@@ -35,7 +33,7 @@ func sheddingOptions(q admissionQueue, creds credentials.TransportCredentials) [
 	return []grpc.ServerOption{
 		grpc.Creds(screeningCredentials{TransportCredentials: creds, queue: q}),
 		grpc.ReadBufferSize(0), // the screen has the buffer
-		grpc.InTapHandle(newBouncer(q).tap),
+		grpc.InTapHandle(bouncer{q}.tap),
 	}
 }
 
@@ -53,23 +51,11 @@ func (c screeningCredentials) ServerHandshake(raw net.Conn) (net.Conn, credentia
 	return newScreen(conn, c.queue), info, nil
 }
 
-// maxTimers bounds the timers of requests that the tap has refused. gRPC keeps them until their deadlines, and each
-// takes about 250 bytes.
-const maxTimers = 150_000
-
 // bouncer has the tap.
-type bouncer struct {
-	queue admissionQueue
-	// timers has a token for each millisecond that one timer may run.
-	timers *rate.Limiter
-}
-
-func newBouncer(q admissionQueue) *bouncer {
-	return &bouncer{queue: q, timers: rate.NewLimiter(maxTimers*1000, maxTimers*1000)}
-}
+type bouncer struct{ queue admissionQueue }
 
 // tap is called by the goroutine that reads a connection, right after a request's headers.
-func (b *bouncer) tap(ctx context.Context, info *tap.Info) (context.Context, error) {
+func (b bouncer) tap(ctx context.Context, info *tap.Info) (context.Context, error) {
 	from, ok := peer.FromContext(ctx)
 	if !ok {
 		return linger(ctx, info)
@@ -78,20 +64,11 @@ func (b *bouncer) tap(ctx context.Context, info *tap.Info) (context.Context, err
 	if !ok || !addr.screen.hasKind {
 		return linger(ctx, info)
 	}
-	if addr.screen.forTap && b.affordsTimer(ctx) && b.queue.Refuses(addr.screen.kind) {
+	if addr.screen.forTap && b.queue.Refuses(addr.screen.kind) {
 		return ctx, shedStatus.Err()
 	}
 	if addr.screen.kind == shed.Check { // it may be lost with its caller
 		return ctx, nil
 	}
 	return linger(ctx, info)
-}
-
-func (b *bouncer) affordsTimer(ctx context.Context) bool {
-	deadline, ok := ctx.Deadline()
-	if !ok {
-		return true
-	}
-	now := time.Now()
-	return b.timers.AllowN(now, int(max(0, deadline.Sub(now).Milliseconds())))
 }

@@ -77,7 +77,7 @@ func serveTraced(t *testing.T, decoded *atomic.Int64) int {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := newBouncer(refusingChecks{})
+	b := bouncer{refusingChecks{}}
 	server := grpc.NewServer(
 		grpc.Creds(screeningCredentials{TransportCredentials: insecure.NewCredentials(), queue: b.queue}),
 		grpc.ReadBufferSize(0),

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	common "github.com/envoyproxy/go-control-plane/envoy/extensions/common/ratelimit/v3"
@@ -16,6 +15,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
+	"google.golang.org/grpc/tap"
 
 	"github.com/quorate/quorate/regional/internal/shed"
 )
@@ -80,16 +80,33 @@ func TestChecksAreRefusedEarlyAndMoneyPasses(t *testing.T) {
 	wg.Wait()
 }
 
-func TestLongDeadlinesDoNotPileUpTimers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		defer cancel()
-		b, refused := newBouncer(nil), 0
-		for refused < maxTimers && b.affordsTimer(ctx) {
-			refused++
-		}
-		if want := maxTimers / 60; refused != want {
-			t.Errorf("want %d early refusals in a second, have %d", want, refused)
-		}
-	})
+// Otherwise gRPC would keep a timer for each refused request until its deadline, and an overload would fill the memory.
+func TestGRPCReleasesARequestThatTheTapRefuses(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	released := make(chan struct{})
+	server := grpc.NewServer(grpc.InTapHandle(func(ctx context.Context, _ *tap.Info) (context.Context, error) {
+		context.AfterFunc(ctx, func() { close(released) })
+		return ctx, shedStatus.Err()
+	}))
+	go server.Serve(l)
+	defer server.Stop()
+	conn, err := grpc.NewClient(l.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+	defer cancel()
+	_, err = rls.NewRateLimitServiceClient(conn).ShouldRateLimit(ctx, asking(1, false))
+	if status.Code(err) != codes.ResourceExhausted {
+		t.Fatalf("have %v", err)
+	}
+	select {
+	case <-released:
+	case <-time.After(time.Minute):
+		t.Error("the context of the refused request lives on")
+	}
 }
