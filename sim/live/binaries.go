@@ -56,7 +56,8 @@ func (p *process) binary(spec flagged) *exec.Cmd {
 // beyondFlags reports whether o asks for something that only this program's own nodes can do.
 func (o Options) beyondFlags() bool {
 	delayed := o.Delay != (netproxy.Delay{}) || o.RaftDelay != (netproxy.Delay{})
-	return delayed || o.DriftPPM != 0 || o.Timing != (quota.Timing{}) && o.Timing != quota.DefaultTiming()
+	hasOwnTiming := o.Timing != (quota.Timing{}) && o.Timing != quota.DefaultTiming()
+	return delayed || o.DriftPPM != 0 || hasOwnTiming || o.ClientToken != ""
 }
 
 // replace stops the process and starts it from the directory binaries.

@@ -105,6 +105,7 @@ func (w *World) buildRegion(spec RegionSpec, s *store, free *ports) error {
 			Region: spec.Name, Agent: name, Coordinators: coordinators, Links: routes, Redis: s.address(a.store),
 			GRPCAddr: addrs[0], HTTPAddr: addrs[1], AdminAddr: addrs[2], Timing: w.opts.Timing,
 			DrainDelay: w.opts.DrainDelay, RedisTimeout: w.opts.RedisTimeout, DriftPPM: w.drift(),
+			ClientToken: w.opts.ClientToken,
 		}
 	}
 	return nil

@@ -58,6 +58,7 @@ type agentSpec struct {
 	GRPCAddr, HTTPAddr, AdminAddr string
 	Timing                        quota.Timing
 	DrainDelay, RedisTimeout      time.Duration
+	ClientToken                   string
 	// DriftPPM is how fast the agent's clocks are.
 	DriftPPM int64
 }
@@ -139,7 +140,7 @@ func build(role string, spec []byte, clocks *clocks, log *slog.Logger) (runner, 
 		return regional.New(regional.Config{
 			Region: s.Region, Agent: s.Agent, Coordinators: s.Coordinators, Redis: s.Redis,
 			GRPCAddr: s.GRPCAddr, HTTPAddr: s.HTTPAddr, AdminAddr: s.AdminAddr,
-			DrainDelay: s.DrainDelay, Drain: time.Second, Timing: s.Timing,
+			DrainDelay: s.DrainDelay, Drain: time.Second, Timing: s.Timing, ClientToken: s.ClientToken,
 			RedisTimeout: cmp.Or(s.RedisTimeout, defaultRedisTimeout),
 			Clocks:       clocks.read, Logger: log, Registerer: prometheus.NewRegistry(),
 		})

@@ -53,6 +53,8 @@ type Options struct {
 	// DrainDelay is how long a stopping agent continues to serve while it reports that it is not
 	// ready, so that clients can leave. Default 0.
 	DrainDelay time.Duration
+	// ClientToken is the client_token of all agents. Without it, they refuse the costs of budgets.
+	ClientToken string
 	// Patience is how long one wait may take, for example for a leader. Default 60 s.
 	Patience time.Duration
 	// Logger logs what happens to the World. Default: no log.
@@ -124,7 +126,7 @@ func (o Options) Validate() error {
 		bad("drift: %d ppm is negative", o.DriftPPM)
 	}
 	if o.Binaries != "" && o.beyondFlags() {
-		bad("binaries: external binaries do not support delays, drift or custom timing")
+		bad("binaries: external binaries do not support delays, drift, custom timing or a client token")
 	}
 	for _, name := range o.SmallDisks {
 		if !slices.Contains(coordinatorNames(o.withDefaults().Coordinators), name) {

@@ -96,7 +96,7 @@ func (o Options) world() live.Options {
 		Regions: []live.RegionSpec{
 			{Name: frankfurt, Store: o.Store}, {Name: tokyo, Store: o.Store}, {Name: virginia, Agents: 2, Store: o.Store},
 		},
-		Rules: o.rules(), Timing: timing, Delay: line, RaftDelay: line,
+		Rules: o.rules(), Timing: timing, Delay: line, RaftDelay: line, ClientToken: clientToken,
 		Raft: coordinator.RaftTimeouts{
 			Heartbeat: time.Second, Election: time.Second, LeaderLease: 750 * time.Millisecond,
 			Commit: 20 * time.Millisecond, Apply: 2 * time.Second,

@@ -2,6 +2,7 @@ package demo
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"net/http"
 	"strings"
@@ -46,6 +47,9 @@ const (
 	// callEvery makes 120 requests a minute, which is more than the plan has. The budget lasts for the longest demo.
 	callEvery = 500 * time.Millisecond
 )
+
+// clientToken lets the organisation's requests name their costs.
+var clientToken = rand.Text()
 
 // boughtRate is the organisation's record.
 func boughtRate() *quoratev1.SetCustomerRequest {
@@ -92,6 +96,7 @@ func callModels(ctx context.Context, world *live.World) {
 		if err != nil {
 			continue
 		}
+		req.Header.Set("Authorization", "Bearer "+clientToken)
 		if resp, err := http.DefaultClient.Do(req); err == nil { // the story stops an agent for a moment
 			resp.Body.Close()
 		}
