@@ -3,8 +3,10 @@ package site
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -13,8 +15,14 @@ import (
 // the operator's comments and layout stay.
 type settings string
 
+var otherLineEnd = regexp.MustCompile(`\r[^\n]|[\x{85}\x{2028}\x{2029}]`)
+
 // topLevel returns the keys and values of the settings, in turns.
 func (s settings) topLevel() ([]*yaml.Node, error) {
+	// Otherwise the parser's line numbers would not be those of find.
+	if !utf8.ValidString(string(s)) || otherLineEnd.MatchString(string(s)) {
+		return nil, errors.New("expected UTF-8 with line ends of Unix or Windows; save the file that way")
+	}
 	var doc yaml.Node
 	if err := yaml.Unmarshal([]byte(s), &doc); err != nil {
 		return nil, fmt.Errorf("parse settings: %w", err)
