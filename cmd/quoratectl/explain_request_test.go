@@ -110,9 +110,10 @@ func TestExplainSaysThatEnvoysValueMatchesNoRule(t *testing.T) {
 domain: shop
 enforcement: local_first
 descriptors:
-- {key: path, value: /search, rate_limit: &five {unit: hour, requests_per_unit: 5}}
-- {key: path, value: /export*, rate_limit: *five}
-- {key: plan, ignore_case: true, value: free, descriptors: [{key: path, value: /search, rate_limit: *five}]}
+- {key: path, value: /login, rate_limit: &five {unit: hour, requests_per_unit: 5}}
+- {key: path, value: /search, rate_limit: &budget {unit: month, requests_per_unit: 5}}
+- {key: path, value: /export*, rate_limit: *budget}
+- {key: plan, ignore_case: true, value: free, descriptors: [{key: path, value: /search, rate_limit: *budget}]}
 - {key: ip, range: 192.0.2.0/24, rate_limit: *five}
 - {key: ip, value: 198.51.100.0/24, rate_limit: *five}
 - {key: masked_remote_address, value: "2001:db8::/64", rate_limit: *five}
@@ -124,6 +125,7 @@ descriptors:
 		"ip=192.0.2.7 --descriptor path=/search?q": true,
 		"ip=198.51.100.7":                          true,
 		"path=/search":                             false,
+		"path=/login?next=1":                       false,
 		"path=/export?all=1":                       false,
 		"path=/search plan=FREE":                   false,
 		"ip=192.0.2.7":                             false,

@@ -7,8 +7,8 @@ var refundMutants = []Mutant{{
 	Breaks: "V8: a refund does not name its charge, so it is lost if the period has ended meanwhile.",
 	Edits: []Edit{{
 		File: "regional/core/decider/budgets_accounts.go",
-		Old:  "		ac.made = t.req.Reserved\n",
-		New:  "		ac.made = t.plan.plannedAt\n",
+		Old:  "		bs.made = t.req.Reserved\n",
+		New:  "		bs.made = t.plan.plannedAt\n",
 	}},
 }, {
 	Name:   "last-entry-chooses-the-plan",

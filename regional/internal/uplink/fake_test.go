@@ -313,6 +313,8 @@ func (*local) ReportUsage(*quota.SyncRequest)  {}
 
 func (*local) ReceiveUsage(context.Context, *quota.UseAnswer, bucket.State) error { return nil }
 
+func (*local) ReceiveUsageWithoutStore(*quota.UseAnswer, time.Duration) {}
+
 func (l *local) Levels(_ context.Context, keys []quota.Key) (all []quota.Level, err error) {
 	for _, k := range keys {
 		all = append(all, quota.Level{Key: k, Tokens: 7 * quota.Token})
