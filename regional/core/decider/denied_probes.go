@@ -51,6 +51,7 @@ func (t *task) noteProbes(ctx context.Context) {
 		case it.budget && it.count.charged && (it.deniedCost > 0 || it.ask.Cost > 0 && probes.Has(t.now, it.ask.Key)):
 			probes.Forget(context.WithoutCancel(ctx), t.deniedCosts(), t.now, it.ask.Key)
 		case !it.denies() || t.inShadow:
+		case it.isForfeited: // the budget counts that cost, so it need not fit a second time
 		case it.deniedCost > 0 && !it.limit.CostsAfter():
 			t.e.cfg.UndeclaredCost(it.count.rule)
 		case it.count.stated == statesCost && it.ask.Cost > 0 && it.onDenial != isSpent && !it.limit.AsksFirst:

@@ -148,3 +148,16 @@ func TestACostOfOneStopsProbesUnderCostsAfter(t *testing.T) {
 	w.want("its cost", true, w.gateway(0, d("small=a", 1)))
 	w.want("the next probe", true, w.probe("small=a"))
 }
+
+func TestACostThatTheDialectHasCountedNeedNotFitAgain(t *testing.T) {
+	w := newWorldOf(t, `
+domain: api
+dialect: envoyproxy
+descriptors: [{key: strict, rate_limit: {unit: month, requests_per_unit: 1000}}]
+`)
+	w.onAwait = nil
+	w.wantStatus(w.gateway(0, d("strict=a", 600)), true, enforce.LeaseEmpty, 0)
+	w.book()
+	w.want("400 are left", false, w.probe("strict=a"))
+	w.want("the cost has counted", true, w.gateway(0, d("strict=a", 401)))
+}

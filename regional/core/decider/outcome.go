@@ -85,6 +85,7 @@ type item struct {
 
 	paidRemotely bool // another bucket has paid, so the last take only probed this one
 	isUnpaid     bool // the fallback admits it before any bucket has paid
+	isForfeited  bool // its budget has counted all of its denied cost
 	needsLease   bool // too many remote charges are open
 	isBystander  bool // another limit, which is spent in all regions, has denied the request
 

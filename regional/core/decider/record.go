@@ -134,6 +134,7 @@ func (t *task) recordInStore(ctx context.Context) (ok bool) {
 	for i := range due {
 		c, v := &due[i], &res.Verdicts[i]
 		if c.budget {
+			c.item.isForfeited = c.isForfeit() && v.Uncharged == 0
 			t.keepUncharged(c.item.budgetState, &c.question, v)
 		} else {
 			observeCharge(&t.e.cfg, &item{question: &c.question, v: *v, answeredAt: res.Now, waited: c.item.waited}, nil)
