@@ -145,11 +145,11 @@ func (co *company) tells(a *agent, c *contract) error {
 	if err != nil {
 		return err
 	}
-	limit := c.plan
+	isRight := ans.remaining == c.left() || ans.remaining == c.left()+c.late
+	limit := max(c.plan, ans.remaining) // a balance can raise it
 	if c.day == 0 {
 		limit = c.left() // the balance
 	}
-	isRight := ans.remaining == c.left() || ans.remaining == c.left()+c.late
 	if ans.limit != limit || !isRight {
 		return fmt.Errorf("%s tells %s that %d of %d remain, with %s; want %d of %d", a.name, c.name(), ans.remaining, ans.limit, ans.Reason, c.left(), limit)
 	}
