@@ -181,7 +181,7 @@ func TestARenewalClosesAllMonthlyBudgetsUnlessOneIsNamed(t *testing.T) {
 		{"", "a", "tokens 1, sms 1, yearly 0, cap 1"},
 		{"yearly", "b", "tokens 1, sms 1, yearly 1, cap 1"},
 		{"sms", "c", "tokens 1, sms 2, yearly 1, cap 1"},
-		{"", "d", "tokens 2, sms 2, yearly 1, cap 2"},
+		{"", "d", "tokens 2, sms 3, yearly 1, cap 2"}, // dates within a minute are one
 	} {
 		if err := renew(step.budget, step.id, nil); err != nil {
 			t.Fatal(err)

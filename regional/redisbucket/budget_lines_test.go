@@ -270,7 +270,7 @@ func TestAnUnreadableLineHarmsNoOther(t *testing.T) {
 		"the entries are a string":   {corrupt: []any{"SET", ":0", "x"}},
 		"their count is a word":      {corrupt: []any{"HSET", ":0", "#count", "x"}},
 		"the exceptions are a value": {corrupt: []any{"SET", ":exceptions", "x"}},
-		"their count is huge":        {corrupt: []any{"HSET", ":0", "#count", "1000000000000"}, keepsTheLine: true},
+		"their count is huge":        {corrupt: []any{"HSET", ":0", "#count", "1000000000000"}},
 		"an entry is a word":         {corrupt: []any{"HSET", ":0", key, "x"}, keepsTheLine: true},
 	} {
 		t.Run(name, func(t *testing.T) {
