@@ -140,6 +140,7 @@ var (
 		{"", "", "", "dialect: envoyproxy"},
 		{"", "", "", "costs: after", "costs: before"},
 		{"", "", "allow_override: false"},
+		{"", "", "", "quota_groups: false"},
 	}
 	// ruleEntries are the paths that a file can have rules for. A second entry is nested.
 	ruleEntries = [][]string{
@@ -275,7 +276,7 @@ func randomLimits(r *rand.Rand, name string, others []string) (text string, isNa
 	}
 	switch r.IntN(10) {
 	case 0:
-		return single + "unlimited: true}", true
+		return single + oneOf(r, []string{"unlimited: true}", "unlimited: true, allowlist: true}"}), true
 	case 1:
 		return single + oneOf(r, meters) + "}", true
 	case 2:

@@ -41,14 +41,16 @@ descriptors:
 			t.Errorf("%s admits the cost, or the next probe", region)
 		}
 	}
-	awaitProbe("eu", "us", false)
-	awaitProbe("us", "eu", false)
+	awaitProbe("eu", "us", true) // the denied cost has taken nothing
+	awaitProbe("us", "eu", true)
 
 	var export struct {
 		Budgets []struct{ Used, Charged, Held float64 }
 	}
 	harness.Must(t, json.Unmarshal([]byte(c.Ctl(t, "usage", "--domain", "api", "-o", "json")), &export))
-	if have, want := fmt.Sprint(export.Budgets), "[{1000 0 0} {1000 0 0}]"; have != want {
-		t.Errorf("used, charged and held are %s, want %s", have, want)
+	for _, b := range export.Budgets {
+		if b.Used != 0 || b.Charged != 0 || b.Held != 0 {
+			t.Errorf("have %+v, want no usage", b)
+		}
 	}
 }

@@ -125,7 +125,13 @@ is_admitted eu globex 20 || fail 'eu denies in shadow mode'
 sleep 2 # eu learns what us has admitted
 is_admitted eu globex 35 || fail 'eu denies in shadow mode'
 is_admitted us acme 30 || fail 'us denies below the limit'
-await says 'globex.*[1-9][0-9]* (shadow)' quoratectl top
+# On a busy machine, the report of us can come too late to count. Further requests then exceed the global limit.
+is_throttled() {
+  says 'globex.*[1-9][0-9]* (shadow)' quoratectl top && return
+  for region in us eu; do admitted $region globex 10 >/dev/null; done
+  return 1
+}
+await is_throttled
 await says acme quoratectl top
 
 #@ Send a request as globex

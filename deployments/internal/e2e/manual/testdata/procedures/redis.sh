@@ -1,2 +1,2 @@
-#@ If the server lacks something
+#@ ## Connect with TLS and a password
 says WRONGPASS on us-1 quorate-agent check-redis --redis "redis://:wrong@${addresses[redis-us]}:6379"
