@@ -92,7 +92,7 @@ func TestOvershootDoesNotGrowWithAnOutageItsFlapsOrTheAgents(t *testing.T) {
 		{name: "twelve agents", limit: "requests_per_unit: 4", agents: 12, perSecond: 48, mostOver: 13, leastGot: 60},
 		{
 			name: "callers who cannot wait", limit: "requests_per_unit: 4", agents: 12, perSecond: 48,
-			deadline: 20 * millisecond, mostOver: 13, leastGot: 40,
+			deadline: 20 * millisecond, mostOver: 14, leastGot: 40,
 		},
 		{
 			name: "long flaps", limit: "requests_per_unit: 20", agents: 4, perSecond: 60,

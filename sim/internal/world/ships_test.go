@@ -33,6 +33,7 @@ var notDrawn = map[string]string{
 	"on_store_failure: bounded":         "the default, which worlds have by naming no policy",
 	"Change.Version":                    "only refuses a change",
 	"Change.Revises":                    "only numbers a record anew",
+	"Change.MovesLonger":                "no world sells a year beside a month; the tests of billing dates cover it",
 }
 
 // The feature list is derived from the product's source: the keys and values of `quota`, the log operations, and the
