@@ -1,3 +1,4 @@
+# See ../../../docs/guarantees.md#known-issues
 name: "random world"
 about: "no rule counted a customer for 100 days, and their closed periods went as the manual says"
 seed: 4179
