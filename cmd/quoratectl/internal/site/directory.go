@@ -44,7 +44,8 @@ func load(dir string) (*builder, error) {
 		return nil, errors.New("ca/ca.key is missing; put it back from where you keep it, because it signs certificates")
 	}
 	var err error
-	if b.ca, err = identity.ReadAuthority(identity.PEM{Cert: b.caCert, Key: key.Text}); err != nil {
+	b.ca, err = identity.ReadAuthority(identity.PEM{Cert: b.caCert, Key: key.Text})
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", CAFolder, err)
 	}
 	for _, name := range slices.Sorted(maps.Keys(b.files)) {
@@ -146,9 +147,12 @@ func (b *builder) loadAgent(dir string) error {
 		return fmt.Errorf("tls_cert: %w", err)
 	}
 	a := Agent{Region: s.Region, Name: id.Name, Redis: s.Redis}
-	a.HTTP, a.GRPC, a.Admin = portOf(s.HTTP, agentPort), portOf(s.GRPC, 0), portOf(s.Admin, 0)
+	a.HTTP = portOf(s.HTTP, agentPort)
+	a.GRPC = portOf(s.GRPC, 0)
+	a.Admin = portOf(s.Admin, 0)
 	for _, host := range append(HostsOf(cert), dir) {
-		if a.Machine, err = machineIn(dir, host, a.HTTP); err == nil {
+		a.Machine, err = machineIn(dir, host, a.HTTP)
+		if err == nil {
 			break
 		}
 	}

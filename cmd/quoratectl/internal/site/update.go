@@ -58,7 +58,9 @@ func NewUpdate(r Request) (*Update, error) {
 		return nil, errors.New("it has another --trust-domain or --operator; for a new cluster choose another --dir, " +
 			"and for a new operator use quoratectl certs issue")
 	}
-	b.APINames, b.WebhookURL, b.TrustedProxies = r.APINames, r.WebhookURL, r.TrustedProxies
+	b.APINames = r.APINames
+	b.WebhookURL = r.WebhookURL
+	b.TrustedProxies = r.TrustedProxies
 	if err := errors.Join(b.checkBilling(), b.checkTrustedProxies()); err != nil {
 		return nil, err
 	}

@@ -222,7 +222,9 @@ func (u updater) addAgent(a, model Agent) Machine {
 		a.port = a.HTTP
 	}
 	if a.port == 0 && model.port == 0 && a.HTTP == agentPort { // the operator may have moved the ports of all agents
-		a.HTTP, a.GRPC, a.Admin = model.HTTP, model.GRPC, model.Admin
+		a.HTTP = model.HTTP
+		a.GRPC = model.GRPC
+		a.Admin = model.Admin
 	}
 	role := "agent/" + a.Region + "/"
 	a.Name = u.freeName(role, a.Region+"-")
