@@ -50,7 +50,7 @@ type Client struct {
 type leaderState uint8
 
 const (
-	// leaderDown follows a broken stream, a refused sync, or a charge during which no result has come.
+	// leaderDown follows a broken stream, a refused sync, or a sessionless charge during which no result has come.
 	leaderDown leaderState = iota
 	// leaderSlow follows any other unanswered charge, if leases arrive. Only requests that can get none make charges.
 	leaderSlow
@@ -93,11 +93,12 @@ func (c *Client) SetUp(isUp bool) {
 
 // NoteUnanswered says that a request has stopped waiting for a charge. If leasesArrive, other requests then wait for
 // those instead. But the store may fail next, and leave them no such choice. So the leader counts as down only if the
-// charge has had enough time, and no other result has come meanwhile.
+// charge has had enough time, and no other result has come meanwhile. A charge in a session proves nothing, because its
+// payment may have waited for the store that has just failed.
 func (c *Client) NoteUnanswered(now time.Duration, charge *Charge, enough time.Duration, leasesArrive bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	isSilent := now-charge.askedAt >= enough && c.results == charge.resultsBefore
+	isSilent := charge.ID.Session == 0 && now-charge.askedAt >= enough && c.results == charge.resultsBefore
 	switch {
 	case isSilent:
 		c.leader = leaderDown

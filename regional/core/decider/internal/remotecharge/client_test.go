@@ -201,3 +201,18 @@ func TestAnUnansweredChargeStopsOthersOnlyIfLeasesArrive(t *testing.T) {
 		}
 	}
 }
+
+// The store fails while a charge in its session waits, and is back when the request gives up. The next outage still
+// needs charges.
+func TestOnlyAChargeWithoutASessionShowsThatTheLeaderIsDown(t *testing.T) {
+	for session, wantUp := range map[quota.SessionID]bool{3: true, 0: false} {
+		c := NewClient(1)
+		c.SetUp(true)
+		m := chargeFor("ann")
+		m.ID.Session = session
+		c.NoteUnanswered(500*time.Millisecond, c.openOne(0, "user", m), 250*time.Millisecond, session != 0)
+		if c.IsUp() != wantUp {
+			t.Errorf("session %d: the leader is up: %v", session, c.IsUp())
+		}
+	}
+}

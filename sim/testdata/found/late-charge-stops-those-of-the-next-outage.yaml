@@ -1,4 +1,3 @@
-# See ../../../docs/guarantees.md#known-issues
 name: "random world"
 about: "a charge in a session is answered late, so the agent takes the leader for down when its store fails again"
 seed: 872002979
