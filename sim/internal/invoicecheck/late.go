@@ -128,13 +128,16 @@ func (c *customerState) uncover(refund int64) {
 
 // coverOf returns the cover of a charge that began before the running period.
 func (c *customerState) coverOf(s *Step, charge Charge) cover {
-	v := cover{in: s.After.Running.Start, from: charge.Made, to: cmp.Or(charge.Latest, s.Now), ahead: s.Ahead}
-	v.corrects = charge.Corrects
+	newest := cmp.Or(charge.Latest, s.Now)
+	v := cover{in: s.After.Running.Start, from: charge.Made, to: newest, ahead: s.Ahead, corrects: charge.Corrects}
+	if s.mayOutlast(charge) { // each settlement belongs to the period in which its call began
+		v.to = max(newest, charge.Corrects)
+	}
 	for _, p := range s.After.earlierPeriods() {
 		if !v.touches(p) {
 			continue
 		}
-		if s.isOverdue(charge) && v.to < p.End {
+		if s.isOverdue(charge) && p.Start <= newest && newest < p.End {
 			v.least = min(charge.Net, c.leastLeftIn(p))
 		}
 		if p.Charged == 0 { // it can stand for any number of unused periods

@@ -140,3 +140,19 @@ func TestOnlyARenamedAccountBringsItsInvoice(t *testing.T) {
 		}
 	}
 }
+
+// The period from 10 is used up, and the one from 20 is unused. An entry of the first also has a settlement of a call
+// that began in the second.
+func TestOnlyCallsThatOutlastTheirPlanAreCoveredByThePeriodOfALaterSettlement(t *testing.T) {
+	for plan, wantMost := range map[int64]int64{100: 12, 0: 0} {
+		s := Step{Now: 36, HasPlans: true, After: Statement{
+			ByPlan:  true,
+			Closed:  append(closedAt(100), Period{Start: 20, End: 30, Limit: 100}),
+			Running: Period{Start: 30, End: 40, Limit: 30, HasStatement: true},
+		}}
+		v := entitledTo100().coverOf(&s, Charge{Net: 12, Made: 15, Latest: 15, Plan: plan, Corrects: 25})
+		if v.least != 0 || v.most != wantMost {
+			t.Errorf("plan %d: %d to %d are covered, want 0 to %d", plan, v.least, v.most, wantMost)
+		}
+	}
+}

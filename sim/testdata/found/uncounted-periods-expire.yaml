@@ -1,4 +1,3 @@
-# See ../../../docs/guarantees.md#known-issues
 name: "random world"
 about: "no rule counted a customer for 100 days, and their closed periods went as the manual says"
 seed: 4179
