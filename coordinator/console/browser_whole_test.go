@@ -73,9 +73,11 @@ func (w liveConsole) load(region string, perSecond time.Duration, query func(n i
 	}
 }
 
+// shows waits until an element has some text. A hidden element does not count, because it keeps its last text.
 func (w liveConsole) shows(selector, text string) {
 	w.t.Helper()
-	w.Await(selector+" has "+text, fmt.Sprintf("document.querySelector(%q)?.innerText.includes(%q)", selector, text))
+	const script = "(e => e?.checkVisibility() && e.innerText.includes(%q))(document.querySelector(%q))"
+	w.Await(selector+" shows "+text, fmt.Sprintf(script, text, selector))
 }
 
 func (w liveConsole) checkBrowserErrors() {

@@ -53,7 +53,7 @@ func sayUse(b *quoratev1.BudgetUsage, suffix string) string {
 
 // sayHeld describes the estimates of unsettled reservations.
 func sayHeld(b *quoratev1.BudgetUsage) string {
-	return amount(tokens(b.GetHeldMicrotokens())) + " held for running calls"
+	return amount(tokens(b.GetHeldMicrotokens())) + " held for running calls or late usage"
 }
 
 // sayTerms summarizes a customer's quota, like "custom 20,000 a month + 5,000 balance".
