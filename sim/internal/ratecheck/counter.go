@@ -76,7 +76,7 @@ func (c *counter) applyEdit(e edit) {
 	}
 	was := c.limit
 	c.limit = l
-	if was != nil && was.Capacity == l.Capacity {
+	if was != nil && was.Capacity == l.Capacity && was.Whole == l.Whole {
 		return
 	}
 	c.since = e.version
