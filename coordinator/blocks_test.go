@@ -136,3 +136,29 @@ func TestAListOnlyExtendsBlocks(t *testing.T) {
 		t.Errorf("have %q, want %s", have, want)
 	}
 }
+
+func TestTheLeaderListsOnlyTheBlocksThatDenySomeDescriptors(t *testing.T) {
+	bubbletest.Run(t, func(t *testing.T) {
+		c := newCluster(t, 1)
+		c.rules(document)
+		client := quoratev1.NewBlocksClient(dial(t, c.leader()))
+		eventually(t, "block", func() bool {
+			_, err := client.AddBlocks(t.Context(), blocksOfUsers(20))
+			return err == nil
+		})
+		user := func(name string) *quoratev1.Entry { return &quoratev1.Entry{Key: "user", Value: name} }
+		page, err := client.ListBlocks(t.Context(), &quoratev1.ListBlocksRequest{Denying: []*quoratev1.KeyName{
+			{Domain: "api", Entries: []*quoratev1.Entry{user("ü 3")}},
+			{Domain: "api", Entries: []*quoratev1.Entry{{Key: "path", Value: "/"}, user("ü 7")}},
+			{Domain: "api", Entries: []*quoratev1.Entry{user("ann")}},
+			{Domain: "shop", Entries: []*quoratev1.Entry{user("ü 9")}},
+		}})
+		var have []string
+		for _, b := range page.GetBlocks() {
+			have = append(have, b.GetEntries()[0].GetValue())
+		}
+		if err != nil || strings.Join(have, ",") != "ü 3,ü 7" {
+			t.Errorf("have the blocks of %q: %v", have, err)
+		}
+	})
+}

@@ -2,7 +2,7 @@
 import { $, failed, get, html, lines, linkTo, number, say } from './dom.js'
 import { pager } from './pager.js'
 
-// Each request makes the leader list all blocks and bans, so they are polled less often than the statistics. There can
+// Each request makes the leader search all blocks and bans, so they are polled less often than the statistics. There can
 // be tens of thousands, so the pause grows with the time of an answer.
 const minPauseMs = 3000, pausePerAnswer = 10
 let nextPollAt = -Infinity, inFlight = false

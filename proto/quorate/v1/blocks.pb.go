@@ -377,7 +377,10 @@ type ListBlocksRequest struct {
 	// only_bans leaves out the blocks that operators have set.
 	OnlyBans bool `protobuf:"varint,5,opt,name=only_bans,json=onlyBans,proto3" json:"only_bans,omitempty"`
 	// below, with keys, also asks for the client's blocks with further keys, such as one API key of an organisation.
-	Below         bool `protobuf:"varint,6,opt,name=below,proto3" json:"below,omitempty"`
+	Below bool `protobuf:"varint,6,opt,name=below,proto3" json:"below,omitempty"`
+	// denying asks only for the blocks and bans that deny one of these descriptors, in any domain. It replaces domain,
+	// entries and keys.
+	Denying       []*KeyName `protobuf:"bytes,7,rep,name=denying,proto3" json:"denying,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -452,6 +455,13 @@ func (x *ListBlocksRequest) GetBelow() bool {
 		return x.Below
 	}
 	return false
+}
+
+func (x *ListBlocksRequest) GetDenying() []*KeyName {
+	if x != nil {
+		return x.Denying
+	}
+	return nil
 }
 
 type ListBlocksResponse struct {
@@ -653,14 +663,15 @@ const file_quorate_v1_blocks_proto_rawDesc = "" +
 	"liftedBans\x12%\n" +
 	"\x0eremaining_bans\x18\a \x01(\x05R\rremainingBans\x120\n" +
 	"\x05until\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x05until\x120\n" +
-	"\x14shadow_agent_regions\x18\t \x03(\tR\x12shadowAgentRegions\"\x95\x02\n" +
+	"\x14shadow_agent_regions\x18\t \x03(\tR\x12shadowAgentRegions\"\xc4\x02\n" +
 	"\x11ListBlocksRequest\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12+\n" +
 	"\aentries\x18\x02 \x03(\v2\x11.quorate.v1.EntryR\aentries\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\tR\x04page\x12;\n" +
 	"\x04keys\x18\x04 \x03(\v2'.quorate.v1.ListBlocksRequest.KeysEntryR\x04keys\x12\x1b\n" +
 	"\tonly_bans\x18\x05 \x01(\bR\bonlyBans\x12\x14\n" +
-	"\x05below\x18\x06 \x01(\bR\x05below\x1a7\n" +
+	"\x05below\x18\x06 \x01(\bR\x05below\x12-\n" +
+	"\adenying\x18\a \x03(\v2\x13.quorate.v1.KeyNameR\adenying\x1a7\n" +
 	"\tKeysEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\\\n" +
@@ -709,6 +720,7 @@ var file_quorate_v1_blocks_proto_goTypes = []any{
 	nil,                           // 7: quorate.v1.ListBlocksRequest.KeysEntry
 	(*Entry)(nil),                 // 8: quorate.v1.Entry
 	(*timestamppb.Timestamp)(nil), // 9: google.protobuf.Timestamp
+	(*KeyName)(nil),               // 10: quorate.v1.KeyName
 }
 var file_quorate_v1_blocks_proto_depIdxs = []int32{
 	8,  // 0: quorate.v1.BlockKey.entries:type_name -> quorate.v1.Entry
@@ -718,21 +730,22 @@ var file_quorate_v1_blocks_proto_depIdxs = []int32{
 	9,  // 4: quorate.v1.BlocksChange.until:type_name -> google.protobuf.Timestamp
 	8,  // 5: quorate.v1.ListBlocksRequest.entries:type_name -> quorate.v1.Entry
 	7,  // 6: quorate.v1.ListBlocksRequest.keys:type_name -> quorate.v1.ListBlocksRequest.KeysEntry
-	6,  // 7: quorate.v1.ListBlocksResponse.blocks:type_name -> quorate.v1.Block
-	8,  // 8: quorate.v1.Block.entries:type_name -> quorate.v1.Entry
-	9,  // 9: quorate.v1.Block.until:type_name -> google.protobuf.Timestamp
-	9,  // 10: quorate.v1.Block.time:type_name -> google.protobuf.Timestamp
-	1,  // 11: quorate.v1.Blocks.AddBlocks:input_type -> quorate.v1.AddBlocksRequest
-	2,  // 12: quorate.v1.Blocks.RemoveBlocks:input_type -> quorate.v1.RemoveBlocksRequest
-	4,  // 13: quorate.v1.Blocks.ListBlocks:input_type -> quorate.v1.ListBlocksRequest
-	3,  // 14: quorate.v1.Blocks.AddBlocks:output_type -> quorate.v1.BlocksChange
-	3,  // 15: quorate.v1.Blocks.RemoveBlocks:output_type -> quorate.v1.BlocksChange
-	5,  // 16: quorate.v1.Blocks.ListBlocks:output_type -> quorate.v1.ListBlocksResponse
-	14, // [14:17] is the sub-list for method output_type
-	11, // [11:14] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	10, // 7: quorate.v1.ListBlocksRequest.denying:type_name -> quorate.v1.KeyName
+	6,  // 8: quorate.v1.ListBlocksResponse.blocks:type_name -> quorate.v1.Block
+	8,  // 9: quorate.v1.Block.entries:type_name -> quorate.v1.Entry
+	9,  // 10: quorate.v1.Block.until:type_name -> google.protobuf.Timestamp
+	9,  // 11: quorate.v1.Block.time:type_name -> google.protobuf.Timestamp
+	1,  // 12: quorate.v1.Blocks.AddBlocks:input_type -> quorate.v1.AddBlocksRequest
+	2,  // 13: quorate.v1.Blocks.RemoveBlocks:input_type -> quorate.v1.RemoveBlocksRequest
+	4,  // 14: quorate.v1.Blocks.ListBlocks:input_type -> quorate.v1.ListBlocksRequest
+	3,  // 15: quorate.v1.Blocks.AddBlocks:output_type -> quorate.v1.BlocksChange
+	3,  // 16: quorate.v1.Blocks.RemoveBlocks:output_type -> quorate.v1.BlocksChange
+	5,  // 17: quorate.v1.Blocks.ListBlocks:output_type -> quorate.v1.ListBlocksResponse
+	15, // [15:18] is the sub-list for method output_type
+	12, // [12:15] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_quorate_v1_blocks_proto_init() }

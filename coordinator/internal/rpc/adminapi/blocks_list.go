@@ -77,6 +77,10 @@ func blockFilter(
 	req *quoratev1.ListBlocksRequest, set *rules.Set, blocks ledger.Blocks, now quota.Micros,
 ) func(quota.Key) bool {
 	isOfKind := func(k quota.Key) bool { return rules.IsBan(k) || !req.GetOnlyBans() && !rules.IsShadowSwitch(k) }
+	if len(req.GetDenying()) > 0 {
+		found := blocksDenying(req.GetDenying(), set, blocks, now)
+		return func(k quota.Key) bool { return found[k] && isOfKind(k) }
+	}
 	if len(req.GetEntries())+len(req.GetKeys()) > 0 {
 		found := blocksOfClient(req, set, blocks, now)
 		return func(k quota.Key) bool { return found[k] && isOfKind(k) }
@@ -121,6 +125,27 @@ func blocksOfClient(
 	}
 	for _, m := range bans.Find(client) {
 		found[m.Ban] = true
+	}
+	return found
+}
+
+// blocksDenying returns the keys of the blocks and bans that deny one of some descriptors.
+func blocksDenying(
+	names []*quoratev1.KeyName, set *rules.Set, blocks ledger.Blocks, now quota.Micros,
+) map[quota.Key]bool {
+	found := map[quota.Key]bool{}
+	indexes := map[string]*bansearch.Index[quota.Key]{}
+	for _, name := range names {
+		domain := name.GetDomain()
+		if indexes[domain] == nil {
+			indexes[domain] = searchableBans(set, domain, blocks, now)
+			addBlocks(indexes[domain], domain, blocks, now)
+		}
+		for _, m := range indexes[domain].Find(entriesOf(name)) {
+			if m.Denies() {
+				found[m.Ban] = true
+			}
+		}
 	}
 	return found
 }
