@@ -4,6 +4,7 @@ import (
 	"iter"
 
 	"github.com/quorate/quorate/coordinator/core/budget"
+	"github.com/quorate/quorate/coordinator/quota"
 	"github.com/quorate/quorate/coordinator/quota/usage"
 )
 
@@ -16,7 +17,9 @@ func (s *Store) Flushing(agent string, f *usage.Flush) (added func(), ended func
 	own := &s.memory(agent)[f.Shard]
 	id := f.WriteID.Series + f.WriteID.Number
 	own.resume(id)
-	own.seal(id)
+	if own.seal(id) {
+		own.reopenOmitted(f.Entries)
+	}
 	charges := own.sealed
 	s.ticketed[f.WriteID] = charges
 	added = func() {
@@ -62,6 +65,26 @@ func (s *Store) LoseCopy(t usage.WriteID) {
 	}
 	for _, ch := range s.ticketed[t] {
 		ch.loseWithAgent()
+	}
+}
+
+// reopenOmitted leaves the keys to the next flush that have not fitted into this one.
+func (l *line) reopenOmitted(entries []usage.Entry) {
+	omitted := map[quota.Key]quota.Tokens{}
+	for _, ch := range l.sealed {
+		omitted[ch.key] += ch.net
+	}
+	for _, e := range entries {
+		delete(omitted, e.Key)
+	}
+	all := l.sealed
+	l.sealed = nil
+	for _, ch := range all {
+		if omitted[ch.key] != 0 {
+			l.open = append(l.open, ch)
+		} else {
+			l.sealed = append(l.sealed, ch)
+		}
 	}
 }
 

@@ -28,8 +28,8 @@ type subscribed struct {
 	key    quota.Key
 	months int
 	zone   string
-	// booked is the sum of its entries.
-	booked quota.Tokens
+	// costs and refunds are the sums of its entries above and below 0.
+	costs, refunds quota.Tokens
 	// periods is nil until the books have a time.
 	periods *bookkeeper.Periods
 }
@@ -143,7 +143,11 @@ func (c *Company) noteSubscription(change *budget.Change) {
 		}
 		now := unixTime(c.books().Now())
 		year := s.accounts[yearlyBudget]
-		year.periods.IsUsed = year.booked > 0 || len(c.books().Usage(year.key).Customer.Closed) > 0
+		year.periods.IsUsed = year.costs > year.refunds || len(c.books().Usage(year.key).Customer.Closed) > 0
+		if !year.periods.IsUsed && year.costs > 0 { // a refund may still wait for another cost
+			s.isAbandoned = true
+			return
+		}
 		date := dateOf(rules.Anchor{Date: *change.Anchor, Time: change.AnchorTime})
 		switch renews := change.Renewal != ""; {
 		case i == mainProduct && renews:
@@ -163,7 +167,8 @@ func (c *Company) noteSubscription(change *budget.Change) {
 func (c *Company) noteSubscribedCost(key quota.Key, net quota.Tokens) {
 	for _, s := range c.subscribers {
 		if i := slices.IndexFunc(s.accounts, func(a *subscribed) bool { return a.key == key }); i >= 0 {
-			s.accounts[i].booked += net
+			s.accounts[i].costs += max(0, net)
+			s.accounts[i].refunds -= min(0, net)
 		}
 	}
 }

@@ -27,7 +27,8 @@ type bound struct {
 	// outdated sums what regions have admitted in this span from a strict allowance that predates a lower limit. The books
 	// may have capped it already, and left the remainder to another region.
 	outdated int64
-	// unpaid sums the costs that were booked without a rule, so that no balance has paid them.
+	// unpaid sums the costs that no balance may have paid. They were booked without a rule, or after a restore had lost
+	// the first top-up.
 	unpaid int64
 	// peak is the highest limit so far. funds sums all top-ups, including those lost in a restore.
 	peak, funds int64

@@ -148,6 +148,8 @@ func (c *counter) refreshRegion(region int) {
 	case returns && beginsEmptyAfter(was.excuse):
 	case returns:
 		c.regain(p.unseen)
+	case hears && c.lowered != nil && c.limit.InFixedWindows():
+		c.lowered.central.GiveBack(c.World.Now(), p.unseen) // others can spend what it has surrendered of its old share
 	case hears && c.lowered != nil:
 		c.lowered.central.GiveBack(c.World.Now(), c.World.Burst(region, c.key))
 	}

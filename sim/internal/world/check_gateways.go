@@ -66,7 +66,13 @@ func (wl *budgetWorkload) checkStopped(call *gatewayCall) {
 			most++ // it has refilled a fraction, even if the calls have spent it exactly
 		}
 	}
+	store := call.agent().region.lines.seen
+	discarded := store.Discarded()
 	served := wl.serveUntilDenied(call, 2*(most+others))
+	most += (store.Discarded() - discarded).Floor() // the first round of a line can find an old loss of data
+	if w.countsDenied(call.route[0]) && !w.has(draw.QuotaModes) && !w.has(draw.ProbesFirst) {
+		least -= call.lateDenials * cost // the dialect counts these denials like any other
+	}
 	if !w.has(draw.QuotaModes) && !w.countsDenied(call.route[0]) && call.route[0].Costs != draw.CostsAfter {
 		// An undeclared cost takes nothing if its allowance comes too late. So a quota group can serve another call
 		// later, and a call that has passed its probe is free.

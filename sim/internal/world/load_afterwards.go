@@ -177,7 +177,11 @@ func (r *region) windowDebt(k quota.Key, log bucket.Log) quota.Tokens {
 	if acct == nil {
 		return 0
 	}
-	return max(0, -log.Balance(r.time(), acct.Limit().Window, acct.Reserved(r.name).Burst, 0).Level)
+	slots := acct.Reserved(r.name).Burst
+	if h, _ := acct.Holding(r.name); h.Flight != nil && r.w.mayApply(r, k, h.Epoch) {
+		slots -= h.Flight.Credit // it has not repaid the debt yet
+	}
+	return max(0, -log.Balance(r.time(), acct.Limit().Window, slots, 0).Level)
 }
 
 // probe looks at the bucket of a key. If the region's standing share is unknown, it has the level that was last

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -106,7 +107,7 @@ func (l *lines) noteReport(to *leader, req *usage.Request) {
 	isUndated := func(b usage.Batch) bool {
 		return slices.ContainsFunc(b.Entries, func(e usage.Entry) bool { return e.Made == 0 })
 	}
-	isNew := l.reportsTo != nil && l.reportsTo != to
+	isNew := cmp.Or(l.reportsTo, l.r.w.leaders[0]) != to
 	if isNew || slices.ContainsFunc(req.Batches, isUndated) {
 		l.knownFrom = l.r.w.wall() + tolerance.BooksClock
 	}
