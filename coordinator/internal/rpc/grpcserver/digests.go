@@ -53,6 +53,10 @@ func (r *digestReader) read(req any) {
 		for _, d := range req.GetFurther() {
 			r.readNames(d, 0, "", isNew)
 		}
+	case *v1.ListBlocksRequest:
+		for _, name := range req.GetDenying() {
+			r.readNames(name, 0, "", isNew)
+		}
 	case *v1.ImportCustomersRequest:
 		for i, row := range req.GetRows() {
 			r.readNames(row, i, "row", row.GetAccount() == "") // an exported row names an account that exists
