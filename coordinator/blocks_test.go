@@ -160,5 +160,11 @@ func TestTheLeaderListsOnlyTheBlocksThatDenySomeDescriptors(t *testing.T) {
 		if err != nil || strings.Join(have, ",") != "ü 3,ü 7" {
 			t.Errorf("have the blocks of %q: %v", have, err)
 		}
+
+		foreign := []*quoratev1.KeyName{{Domain: "api", Entries: []*quoratev1.Entry{user("ü 3")}}}
+		page, err = client.ListBlocks(t.Context(), &quoratev1.ListBlocksRequest{Domain: "shop", Denying: foreign})
+		if err != nil || len(page.GetBlocks()) > 0 {
+			t.Errorf("a request for shop has the blocks %v of another domain: %v", page.GetBlocks(), err)
+		}
 	})
 }

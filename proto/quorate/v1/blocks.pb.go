@@ -378,8 +378,8 @@ type ListBlocksRequest struct {
 	OnlyBans bool `protobuf:"varint,5,opt,name=only_bans,json=onlyBans,proto3" json:"only_bans,omitempty"`
 	// below, with keys, also asks for the client's blocks with further keys, such as one API key of an organisation.
 	Below bool `protobuf:"varint,6,opt,name=below,proto3" json:"below,omitempty"`
-	// denying asks only for the blocks and bans that deny one of these descriptors, in any domain. It replaces domain,
-	// entries and keys.
+	// denying asks only for the blocks and bans that deny one of these descriptors. It replaces entries and keys.
+	// If domain is set, descriptors of other domains are ignored.
 	Denying       []*KeyName `protobuf:"bytes,7,rep,name=denying,proto3" json:"denying,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

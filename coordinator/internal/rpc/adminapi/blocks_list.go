@@ -78,7 +78,9 @@ func blockFilter(
 ) func(quota.Key) bool {
 	isOfKind := func(k quota.Key) bool { return rules.IsBan(k) || !req.GetOnlyBans() && !rules.IsShadowSwitch(k) }
 	if len(req.GetDenying()) > 0 {
-		found := blocksDenying(req.GetDenying(), set, blocks, now)
+		// A scoped credential is checked only against the request's own domain.
+		isElsewhere := func(n *quoratev1.KeyName) bool { return req.GetDomain() != "" && n.GetDomain() != req.GetDomain() }
+		found := blocksDenying(slices.DeleteFunc(req.GetDenying(), isElsewhere), set, blocks, now)
 		return func(k quota.Key) bool { return found[k] && isOfKind(k) }
 	}
 	if len(req.GetEntries())+len(req.GetKeys()) > 0 {
